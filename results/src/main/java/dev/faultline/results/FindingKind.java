@@ -78,8 +78,8 @@ public record FindingKind(
   /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
-    violation = NameChecksum.sealIfSecret(LegacyKinds.currentKind(checker, violation));
-    legacyViolation = NameChecksum.sealIfSecret(legacyViolation);
+    violation = FormerNames.mask(LegacyKinds.currentKind(checker, violation));
+    legacyViolation = FormerNames.mask(legacyViolation);
   }
 
   public FindingKind(String checker, String violation) {
@@ -127,7 +127,21 @@ public record FindingKind(
     return List.copyOf(kinds.values());
   }
 
+  /** Masks first and normalizes then, so that the stored, masked finding has the same kind. */
   private static FindingKind of(CheckResult result, Finding finding) {
+    About about = finding.about();
+    About masked =
+        about
+            .withWhich(SecretMask.OUTPUT.mask(about.which()))
+            .withFormerly(SecretMask.OUTPUT.mask(about.formerly()));
+    FindingKind original = derive(result, finding);
+    FindingKind kind = masked.equals(about) ? original : derive(result, finding.with(masked));
+    FormerNames.add(original.violation, kind.violation);
+    FormerNames.add(original.legacyViolation, kind.legacyViolation);
+    return kind;
+  }
+
+  private static FindingKind derive(CheckResult result, Finding finding) {
     String subject = finding.about().which();
     if (NameChecksum.isSealed(subject)) {
       return new FindingKind(
@@ -145,21 +159,6 @@ public record FindingKind(
     boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !subject.isEmpty();
     return new FindingKind(
         result.checker(), kind, MessageMask.apply(keepsSymptom ? former + ": " + subject : former));
-  }
-
-  /** Returns {@code finding} in a form whose kind stays the same when its text is masked. */
-  static Finding sealed(CheckResult result, Finding finding) {
-    About about = finding.about();
-    if (finding.severity() != Finding.Severity.VIOLATION
-        || finding.kind().isEmpty()
-        || about.which().isEmpty()
-        || Stream.of(about.which(), about.formerly())
-            .allMatch(text -> SecretMask.OUTPUT.mask(text).equals(text))) {
-      return finding;
-    }
-    FindingKind kind = of(result, finding);
-    String subject = new FindingKind(kind.checker, NameChecksum.seal(kind.violation)).detail();
-    return finding.with(about.withWhich(subject).withFormerly(kind.legacyViolation));
   }
 
   /**
@@ -184,7 +183,7 @@ public record FindingKind(
    */
   public boolean matches(FindingKind other) {
     return checker.equals(other.checker)
-        && (NameChecksum.areSame(violation, other.violation)
+        && (violation.equals(other.violation)
             || wasStoredAs(other)
             || other.wasStoredAs(this)
             || (hasExitCause(ExitCause.LAST_LINE) && other.hasExitCause(ExitCause.LAST_LINE)));
@@ -321,8 +320,7 @@ public record FindingKind(
         hasExitCause(ExitCause.INVARIANT)
             ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
             : KindTitles.of(anomaly());
-    return NameChecksum.withoutSeal(
-        title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation));
+    return title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation);
   }
 
   /** Returns the checker's name for people; see {@link CheckResult#displayName}. */
@@ -334,12 +332,12 @@ public record FindingKind(
   public boolean equals(Object other) {
     return other instanceof FindingKind kind
         && checker.equals(kind.checker)
-        && NameChecksum.areSame(violation, kind.violation);
+        && violation.equals(kind.violation);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(checker, NameChecksum.of(violation));
+    return Objects.hash(checker, violation);
   }
 
   /** Returns the stored form: {@code linearizable: stale-read}. */

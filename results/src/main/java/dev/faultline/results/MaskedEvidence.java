@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Masks the history and the logs of a run once they have been checked.
+ * Masks the history, the logs and the text files of a run once they have been checked.
  *
  * <p>Until then the run has the file {@code unmasked}. If Faultline is killed, that tells {@code
  * docs/ci/remove-unmasked} not to publish them. The file {@code masked} shows that something was
@@ -57,34 +57,78 @@ public record MaskedEvidence(RunDirectory run) {
     }
   }
 
-  /** Masks the files. If that fails, the run stays marked as unmasked. */
+  /** Masks the logs and the history; see {@link #finish(boolean, boolean)}. */
   public void finish() {
-    if (!Files.exists(unmaskedMarker())) {
-      return;
-    }
-    try (Stream<Path> logs = Files.walk(run.logs())) {
-      if (Files.exists(run.historyNdjson())) {
-        rewrite(run.historyNdjson(), StandardCharsets.UTF_8, SecretMask.OUTPUT.numberingJsonMask());
+    var unused = finish(false, false);
+  }
+
+  /**
+   * Masks the files, and returns those that may still contain a secret, relative to the run. If
+   * masking the logs or the history fails, the run stays marked as unmasked.
+   *
+   * @param hasData whether the nodes' data stays in the run
+   * @param preservesData whether that must stay as it is
+   */
+  public List<Path> finish(boolean hasData, boolean preservesData) {
+    List<Path> unmasked = new ArrayList<>();
+    if (SecretMask.OUTPUT.isActive()) {
+      boolean isHistoryMasked = maskAll(run.historyNdjson(), true, unmasked);
+      if (maskAll(run.logs(), true, unmasked) && isHistoryMasked) {
+        var unused = unmaskedMarker().toFile().delete();
       }
-      for (Path file : logs.toList()) {
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && isText(file)) {
-          rewrite(file, StandardCharsets.ISO_8859_1, SecretMask.OUTPUT::mask);
+      if (hasData && SecretMask.OUTPUT.hasSecrets()) {
+        maskAll(run.path().resolve("data"), !preservesData, unmasked);
+      }
+    }
+    return unmasked.stream().map(run.path()::relativize).toList();
+  }
+
+  /** Adds to {@code unmasked} what remains of a file or a tree. Returns false if it fails. */
+  private boolean maskAll(Path root, boolean mayChange, List<Path> unmasked) {
+    try (Stream<Path> files = Files.exists(root) ? Files.walk(root) : Stream.empty()) {
+      for (Path file : files.sorted().toList()) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+            && !((mayChange && isText(file)) ? rewrite(file) : hasNoSecret(file))) {
+          unmasked.add(file);
         }
       }
-      Files.delete(unmaskedMarker());
+      return true;
     } catch (IOException | UncheckedIOException unused) {
-      // A full disk, or a file of a container's user, must not hide the verdict.
+      unmasked.add(
+          root); // A full disk, or a file of a container's user, must not hide the verdict.
+      return false;
     }
   }
 
-  private static boolean isText(Path file) throws IOException {
+  private static boolean hasNoSecret(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return file.toString().endsWith(".log")
+      String text = "";
+      for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
+          chunk.length > 0;
+          chunk = in.readNBytes(CHUNK_BYTES)) {
+        String overlap = text.substring(Math.max(0, text.length() - HEAD_BYTES));
+        text = overlap + new String(chunk, StandardCharsets.ISO_8859_1);
+        if (SecretMask.OUTPUT.isIn(text)) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private boolean isText(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return (file.startsWith(run.logs()) && file.toString().endsWith(".log"))
           || !new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1).contains("\0");
     }
   }
 
-  private void rewrite(Path file, Charset charset, UnaryOperator<String> mask) throws IOException {
+  /** Masks a text file, and returns whether it is then free of secrets. */
+  private boolean rewrite(Path file) throws IOException {
+    boolean isHistory = file.equals(run.historyNdjson());
+    Charset charset = isHistory ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+    UnaryOperator<String> mask =
+        isHistory ? SecretMask.OUTPUT.numberingJsonMask() : SecretMask.OUTPUT::mask;
     Path copy = run.path().resolve(".masked.tmp");
     try {
       boolean hasChanged = false;
@@ -99,10 +143,10 @@ public record MaskedEvidence(RunDirectory run) {
         }
       }
       if (hasChanged) {
-        Files.writeString(
-            maskedMarker(), "Secrets in the logs or the history were masked after the check.\n");
+        Files.writeString(maskedMarker(), "Secrets in this run were masked after the check.\n");
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
       }
+      return hasNoSecret(file);
     } finally {
       Files.deleteIfExists(copy);
     }
@@ -144,7 +188,7 @@ public record MaskedEvidence(RunDirectory run) {
       boolean agrees = rechecked.get(index).verdict().word().equals(stored.verdict());
       boolean quotesSecret =
           stored.findings().stream()
-              .anyMatch(finding -> NameChecksum.isSealed(finding.about().which()));
+              .anyMatch(finding -> finding.about().which().contains("{secret}"));
       if (TEXT_CHECKERS.contains(stored.checker()) || (agrees && quotesSecret)) {
         results.set(index, stored.result());
         if (!agrees) {

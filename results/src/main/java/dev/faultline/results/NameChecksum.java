@@ -1,6 +1,5 @@
 package dev.faultline.results;
 
-import dev.faultline.results.text.SecretMask;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -11,9 +10,8 @@ import java.util.zip.CRC32;
 /**
  * The CRC-32 and the length of a name that feeds identifiers, such as the kind of a finding.
  *
- * <p>A name that quotes a secret is <em>sealed</em>: it is masked, and ends with the checksum of
- * the original. Its identifiers then stay the same, also on a machine that does not know the
- * secret.
+ * <p>An earlier release stored a name that quotes a secret <em>sealed</em>: it is masked, and ends
+ * with the checksum of the original. Seals are only read; see {@link FormerNames}.
  */
 public record NameChecksum(int crc, int sizeBytes) {
   private static final int POLYNOMIAL = 0xEDB88320;
@@ -58,15 +56,6 @@ public record NameChecksum(int crc, int sizeBytes) {
     return new NameChecksum(shifted ^ next.crc, sizeBytes + next.sizeBytes);
   }
 
-  /** Seals {@code name} if it quotes a secret. */
-  public static String sealIfSecret(String name) {
-    return SecretMask.OUTPUT.mask(name).equals(name) ? name : seal(name);
-  }
-
-  static String seal(String name) {
-    return withSeal(SecretMask.OUTPUT.mask(withoutSeal(name)), of(name), ofGeneralized(name));
-  }
-
   private static String withSeal(String text, NameChecksum exact, NameChecksum generalized) {
     return String.format(
         Locale.ROOT,
@@ -84,11 +73,6 @@ public record NameChecksum(int crc, int sizeBytes) {
 
   static String withoutSeal(String name) {
     return SEAL.matcher(name).replaceFirst("");
-  }
-
-  /** Returns whether two names had the same original. */
-  public static boolean areSame(String one, String other) {
-    return (isSealed(one) || isSealed(other)) ? of(one).equals(of(other)) : one.equals(other);
   }
 
   /** Puts {@code prefix}, which must end with a space, before a name that may be sealed. */

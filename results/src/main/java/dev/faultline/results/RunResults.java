@@ -55,6 +55,7 @@ public record RunResults(
     }
 
     public static Check of(CheckResult result) {
+      var unused = FindingKind.allIn(List.of(result)); // Records FormerNames before it is masked.
       return new Check(
           result.checker(),
           result.verdict().word(),
@@ -63,7 +64,7 @@ public record RunResults(
           Math.round(result.elapsedNanos() / 1e6),
           result.peakBytes(),
           result.details(),
-          result.findings().stream().map(finding -> FindingKind.sealed(result, finding)).toList());
+          result.findings());
     }
   }
 

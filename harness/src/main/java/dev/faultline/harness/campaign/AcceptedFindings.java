@@ -2,6 +2,7 @@ package dev.faultline.harness.campaign;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.results.FormerNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasonsByFindingId
         reasonsByFindingId.put(requireFindingId(entry), requireReason(content, entry));
       }
     }
-    return new AcceptedFindings(file, reasonsByFindingId);
+    return new AcceptedFindings(file, FormerNames.withCurrentIds(reasonsByFindingId));
   }
 
   private static String requireFindingId(Map.Entry<String, YamlNode.Entry> entry) {

@@ -454,7 +454,7 @@ public final class CampaignPlan {
     // The text of a YAML list has commas between its elements, but arguments need blanks.
     options.computeIfPresent(
         ClusterSettings.ARGUMENTS.word(),
-        (unused, text) -> String.join(" ", scenario.cluster().options().arguments()));
+        (unused, text) -> String.join(" ", scenario.storedArguments()));
     if (scenario.faults().kinds().isEmpty()) {
       options.put(FaultSettings.FAULTS.word(), "none");
     }

@@ -4,6 +4,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.ScreenText;
@@ -102,6 +103,8 @@ public final class Main {
       System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
       System.setErr(TerminalWriter.filter(System.err));
       int status = PatchedJvmCommand.exitStatus(executeCatchingErrors(out, err, args));
+      System.out.flush();
+      System.err.flush();
       if (checksOnlyRegularFiles(args)) {
         // System.exit opens every jar in search of a logger, which takes a fifth of a short check.
         Runtime.getRuntime().halt(status);
@@ -140,7 +143,8 @@ public final class Main {
   /** Runs a command line. Control characters in its output are escaped. */
   static int execute(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     if (!isCheck(args)) {
-      List.of(args).forEach(SecretMask.OUTPUT::exempt);
+      SecretReferences.withoutSecrets(List.of(String.join(" ", args).split("\\s+")))
+          .forEach(SecretMask.OUTPUT::exempt);
     }
     boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
     PrintWriter out = new TerminalWriter(rawOut, colour);

@@ -8,6 +8,7 @@ import dev.faultline.harness.run.setup.ScenarioImages;
 import dev.faultline.harness.run.worker.WorkerCount;
 import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
@@ -80,6 +81,7 @@ final class PatchedJvmCommand {
     // A patched JVM always reports two cores.
     child.environment().put(WorkerCount.VARIABLE, Integer.toString(WorkerCount.byDefault()));
     child.environment().putAll(ScenarioImages.prepareForChild(scenarios));
+    child.environment().putAll(SecretReferences.variables());
     Process jvm = child.inheritIO().start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
     try (GracefulExit unused = new GracefulExit(jvm::destroy)) {

@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
@@ -171,7 +172,7 @@ final class ScenarioOptions {
               "option '--%s' (%s) should be specified only once"
                   .formatted(key.word(), key.placeholder()));
         }
-        given.put(key, option.getValue());
+        given.put(key, SecretReferences.conceal(key, option.getValue()));
       }
     }
     return given;

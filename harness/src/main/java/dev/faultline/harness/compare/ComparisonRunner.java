@@ -338,7 +338,7 @@ public final class ComparisonRunner {
             .orElse("the system's own choice"));
     settings.put(
         "arguments",
-        options.arguments().isEmpty() ? "none" : String.join(" ", options.arguments()));
+        options.arguments().isEmpty() ? "none" : String.join(" ", scenario.storedArguments()));
     settings.put("cluster", cluster.kind().label());
     settings.put("links", setup.request().links().label());
     settings.put("connections", cluster.tls() ? "TLS" : "plain");

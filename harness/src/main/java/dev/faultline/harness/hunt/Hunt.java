@@ -467,7 +467,7 @@ public final class Hunt {
         generator
             .space()
             .variants()
-            .variantsIn(run.generatedOptions(), request.scenario().cluster().options().arguments());
+            .variantsIn(run.generatedOptions(), request.scenario().storedArguments());
     return run.with(ExercisedCounts.ofRun(request, variants), triage(run.run(), request));
   }
 

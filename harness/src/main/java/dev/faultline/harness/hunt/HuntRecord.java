@@ -18,6 +18,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.SeriesEvidence;
 import java.io.IOException;
@@ -335,10 +336,9 @@ public final class HuntRecord {
     totals = totals.merge(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     build = build == null ? other.build : build;
-    if (series == null) {
-      acceptanceReasons.putAll(other.acceptanceReasons);
-    }
-    acceptanceReasons.keySet().retainAll(other.acceptanceReasons.keySet());
+    acceptanceReasons =
+        FormerNames.acceptedByBoth(
+            series == null ? other.acceptanceReasons : acceptanceReasons, other.acceptanceReasons);
     series = series == null ? other.series : series;
     incomplete = incomplete == null ? other.incomplete : incomplete;
     if (other.build != null && !other.build.equals(build)) {
@@ -481,7 +481,7 @@ public final class HuntRecord {
    */
   public void recordSeries(String name, Map<String, String> reasons) {
     series = name;
-    acceptanceReasons = new TreeMap<>(reasons);
+    acceptanceReasons = FormerNames.withCurrentIds(new TreeMap<>(reasons));
   }
 
   public Map<String, String> acceptanceReasons() {

@@ -45,6 +45,7 @@ public final class RegressionReplay {
   /** The cluster settings that are common to the hunt's runs. */
   private final ClusterSettings hunted;
 
+  private final List<String> huntedArguments;
   private final PinnedImages huntedImages;
   private final String systemName;
   private final Optional<String> upgradeTarget;
@@ -65,6 +66,7 @@ public final class RegressionReplay {
     this.hunt = hunt;
     this.systemName = SystemNames.of(hunted);
     this.hunted = hunted.cluster();
+    this.huntedArguments = hunted.storedArguments();
     this.huntedImages = hunted.systemCache().images();
     this.upgradeTarget = hunted.upgrade().target();
     this.isUnmodifiedServer = isUnmodifiedServer;
@@ -173,8 +175,7 @@ public final class RegressionReplay {
                   : UpgradeSettings.UPGRADE_TO,
               target));
       if (isUnmodifiedServer) {
-        setArguments(
-            options, recorded.cluster().options().arguments(), hunted.options().arguments());
+        setArguments(options, recorded.storedArguments(), huntedArguments);
       }
       return Optional.of(options);
     }

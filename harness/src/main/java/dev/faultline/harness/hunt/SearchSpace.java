@@ -145,7 +145,7 @@ record SearchSpace(
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.querySimulator(scenario, Simulator::variants)
             : List.of(),
-        scenario.cluster().options().arguments(),
+        scenario.storedArguments(),
         variants,
         maintenance(requested, scenario),
         isLinuxProgram,

@@ -1,7 +1,10 @@
 package dev.faultline.harness.scenario;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** SHA-256 checksums of files, as sha256sum(1) prints them. */
+/**
+ * SHA-256 checksums of files, as sha256sum(1) prints them. Those of small text files omit secrets,
+ * because a checksum allows testing guesses.
+ */
 public final class Checksums {
   /** Precedes the name of a container image in a list of checksums. */
   public static final String IMAGE_PREFIX = "image ";
@@ -28,10 +34,32 @@ public final class Checksums {
   /** Each stored run covers the same large programs. The key is the file's {@link #version}. */
   private static final Map<Map<String, Object>, String> CACHE = new ConcurrentHashMap<>();
 
+  private static final int MAX_MASKED_BYTES = 256 << 10;
+
   private Checksums() {}
+
+  /** Returns whether {@code file} has {@code checksum}. Earlier releases included secrets in it. */
+  public static boolean matches(Path file, String checksum) {
+    return of(file).equals(checksum) || ofAllBytes(file).equals(checksum);
+  }
 
   /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
   public static String of(Path file) {
+    if (!SecretMask.OUTPUT.hasSecrets()
+        || !Files.isRegularFile(file)
+        || file.toFile().length() > MAX_MASKED_BYTES) {
+      return ofAllBytes(file);
+    }
+    try {
+      String content = Files.readString(file, ISO_8859_1);
+      String masked = content.contains("\0") ? content : SecretMask.OUTPUT.withoutSecrets(content);
+      return Hashing.sha256().hashString(masked, ISO_8859_1).toString();
+    } catch (IOException unused) {
+      return "";
+    }
+  }
+
+  private static String ofAllBytes(Path file) {
     try {
       if (!Files.isRegularFile(file)) {
         return "";

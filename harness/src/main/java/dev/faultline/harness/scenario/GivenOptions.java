@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #withValue typed values}, and are never parsed. Immutable.
  *
  * <p>A scenario file is a flat YAML mapping. A list is equivalent to its elements separated by
- * commas.
+ * commas. Secrets are replaced by {@link SecretReferences} as options are set.
  *
  * @param systemCache shared by all options that derive from the same {@code --system}. It does not
  *     affect equality
@@ -57,6 +57,15 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
 
     RawValue(String text, String position) {
       this(List.of(text), position, WORKING_DIRECTORY);
+    }
+
+    /** Returns a copy with references in place of the secrets in this value of {@code key}. */
+    RawValue concealed(ScenarioKey<?> key) {
+      String text = String.join(key.equals(ClusterSettings.ARGUMENTS) ? " " : ",", parts);
+      String concealed = SecretReferences.conceal(key, text);
+      return concealed.equals(text)
+          ? this
+          : new RawValue(List.of(concealed), position, baseDirectory);
     }
 
     String text() {
@@ -113,7 +122,8 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
 
   public static GivenOptions ofOptions(Map<ScenarioKey<?>, String> options) {
     Map<ScenarioKey<?>, RawValue> given = new LinkedHashMap<>();
-    options.forEach((key, text) -> given.put(key, new RawValue(text, "--" + key.word())));
+    options.forEach(
+        (key, text) -> given.put(key, new RawValue(text, "--" + key.word()).concealed(key)));
     return new GivenOptions(given);
   }
 
@@ -127,7 +137,8 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     return new GivenOptions(
         Map.of(
             key,
-            new RawValue(parts(key, value), value.location(), parentOrWorkingDirectory(file))));
+            new RawValue(parts(key, value), value.location(), parentOrWorkingDirectory(file))
+                .concealed(key)));
   }
 
   /**
@@ -155,7 +166,9 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
       YamlNode value = entry.getValue().value();
       String position = Scenario.isPluginKey(key) ? entry.getValue().location() : value.location();
       if (options.put(
-              key, new RawValue(parts(key, value), position, parentOrWorkingDirectory(file)))
+              key,
+              new RawValue(parts(key, value), position, parentOrWorkingDirectory(file))
+                  .concealed(key))
           != null) {
         throw new UserError(
             entry.getValue().location(),
@@ -243,7 +256,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
   public <T> GivenOptions withValue(ScenarioKey<T> key, T value) {
     RawValue typed =
         new RawValue(List.of(key.format(value)), "--" + key.word(), WORKING_DIRECTORY, value);
-    return overlaidWith(new GivenOptions(Map.of(key, typed)));
+    return overlaidWith(new GivenOptions(Map.of(key, typed.concealed(key))));
   }
 
   /**

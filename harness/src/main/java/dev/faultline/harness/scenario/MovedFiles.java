@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,8 +122,9 @@ public final class MovedFiles {
   }
 
   private static boolean matches(Path candidate, Map<Path, String> checksumsByRelativePath) {
+    Credentials.OUTPUT.addFile(candidate); // Its checksum omits them.
     return checksumsByRelativePath.entrySet().stream()
-        .allMatch(file -> file.getValue().equals(Checksums.of(candidate.resolve(file.getKey()))));
+        .allMatch(file -> Checksums.matches(candidate.resolve(file.getKey()), file.getValue()));
   }
 
   private Stream<Path> existingInCandidateProjects(Path relative) {

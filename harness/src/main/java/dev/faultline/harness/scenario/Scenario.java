@@ -318,7 +318,32 @@ public record Scenario(
   <T> T option(Option<T> option) {
     return Workloads.have(option)
         ? value(StoredNames.documentedKey(option.name()))
-        : ScenarioKey.of(option).read(pluginOptions);
+        : pluginOption(ScenarioKey.of(option));
+  }
+
+  private <T> T pluginOption(ScenarioKey<T> key) {
+    GivenOptions.RawValue given = pluginOptions.valueOrDefault(key);
+    return key.read(
+        new GivenOptions(
+            Map.of(
+                key,
+                new GivenOptions.RawValue(
+                    SecretReferences.expand(given.text()), given.position()))));
+  }
+
+  /**
+   * Returns the program arguments as they may be stored. Those of {@link #cluster} contain secrets.
+   */
+  public List<String> storedArguments() {
+    return get(ClusterSettings.ARGUMENTS);
+  }
+
+  /** Throws a {@link UserError} if a secret that the options refer to is not available. */
+  public void requireSecrets() {
+    List<String> texts = new ArrayList<>(storedArguments());
+    get(ChaosSettings.CHAOS_COMMAND).ifPresent(texts::add);
+    texts.addAll(pluginOptions.texts().values());
+    SecretReferences.require(texts);
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Stored by this same key.
@@ -351,7 +376,7 @@ public record Scenario(
             get(ClusterSettings.ELECTION),
             get(ClusterSettings.PROGRAM),
             get(ClusterSettings.IMAGE),
-            get(ClusterSettings.ARGUMENTS),
+            SecretReferences.expand(storedArguments()),
             get(SimulatorFaultOptions.SIMULATED_AS),
             get(ClusterSettings.CLUSTER) == ClusterKind.SSH));
   }
@@ -394,7 +419,9 @@ public record Scenario(
 
   /** Returns the sources that report faults injected by an external tool. */
   public ChaosSettings chaos() {
-    return new ChaosSettings(get(ChaosSettings.CHAOS_FILE), get(ChaosSettings.CHAOS_COMMAND));
+    return new ChaosSettings(
+        get(ChaosSettings.CHAOS_FILE),
+        get(ChaosSettings.CHAOS_COMMAND).map(SecretReferences::expandForShell));
   }
 
   public Duration startTimeout() {

@@ -212,7 +212,11 @@ public record ScenarioKey<T>(
 
   /** Returns the command-line arguments that set this key to {@code text}, without any alias. */
   public List<String> arguments(String text) {
-    return List.of("--" + word, listsSimulatorFaults() ? StoredNames.documentedFaults(text) : text);
+    return List.of(
+        "--" + word,
+        listsSimulatorFaults()
+            ? StoredNames.documentedFaults(text)
+            : SecretReferences.conceal(this, text));
   }
 
   private boolean listsSimulatorFaults() {

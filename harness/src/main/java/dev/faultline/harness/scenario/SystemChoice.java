@@ -117,11 +117,12 @@ public sealed interface SystemChoice {
     // Runs are replayed from their stored options.
     options.options().values().forEach(value -> value.parts().forEach(SecretMask.OUTPUT::exempt));
     SystemSecrets.maskEnvironment(System.getenv(), SecretMask.OUTPUT);
+    List<String> arguments = SecretReferences.expand(ClusterSettings.ARGUMENTS.read(options));
+    SystemSecrets.maskNamedFiles(arguments, SecretMask.OUTPUT);
     if (SystemFile.isFilePath(system)) {
       Path path = Path.of(system);
       try {
         YamlNode content = YamlNode.read(path);
-        List<String> arguments = ClusterSettings.ARGUMENTS.read(options);
         SystemChoice choice =
             ComposeFile.readIfCompose(path, content, arguments)
                 .<SystemChoice>map(Composed::new)

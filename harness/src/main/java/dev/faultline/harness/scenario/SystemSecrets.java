@@ -4,57 +4,37 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.ComposeSecrets;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.compose.ServiceMount;
+import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Collects the secrets in a system's files and environment for a {@link SecretMask}. */
 final class SystemSecrets {
-  /**
-   * A credential in a query, a connection string, JSON, SQL or a command line. One group has its
-   * value.
-   */
-  private static final Pattern ASSIGNMENT =
-      Pattern.compile(
-          "(?:"
-              + CredentialNames.CONFIGURED
-              + "(?:\"? *[:=] *(?:Bearer |Basic )?| (?='))|(?<!\\S)--[\\w.-]*"
-              + CredentialNames.CONFIGURED
-              + " +(?!-))(?:\"([^\"]*)\"|'([^']*)'|([^\\s&;\"']+))");
+  /** Settings that name something, and so are public even if a test's password is the same. */
+  private static final Pattern NAMING_SETTING =
+      Pattern.compile("(?i)(?:name|program|image|user|_db|database)=[\\w./-]+(?::[\\w.-]+)?$");
 
-  /** Values that only refer to a secret or switch one on: templates, paths and flags. */
-  private static final Pattern NO_SECRET =
-      Pattern.compile(
-          ".{0,3}|(?i:true|false|none|null)|.*\\{[\\w.-]+}.*|\\$[A-Z_]+|\\.{0,2}/[a-z\\d_./-]*");
+  private static final Pattern PATH = Pattern.compile("[\\w./-]+");
 
-  private static final Pattern GENERATED_VALUE =
-      Pattern.compile("(?=.*\\d)(?=.*[a-zA-Z])[\\w+/=:.-]{16,}");
-  private static final Pattern PUBLIC_NAME =
-      Pattern.compile(
-          "(?i)cache|public|author(?!iz)|(?:id|file|path|dir|url|uri|sock|host|image|version)$");
+  private final Credentials credentials;
+  private final Path directory;
 
-  private final Set<String> values = new LinkedHashSet<>();
-
-  private SystemSecrets() {}
+  private SystemSecrets(SecretMask mask, Path directory) {
+    this.credentials = new Credentials(mask);
+    this.directory = directory;
+  }
 
   /** Adds the credentials among the host's variables, which nodes and commands may inherit. */
   static void maskEnvironment(Map<String, String> environment, SecretMask mask) {
-    SystemSecrets secrets = new SystemSecrets();
-    environment.forEach(secrets::addVariable);
-    if (!secrets.values.isEmpty()) {
-      secrets.addTo(mask);
-    }
+    mask.exempt(Path.of("").toAbsolutePath().toString());
+    environment.forEach(new Credentials(mask)::addVariable);
   }
 
   /**
@@ -64,33 +44,39 @@ final class SystemSecrets {
   static void maskFile(
       SystemChoice system, YamlNode content, List<String> arguments, SecretMask mask)
       throws IOException {
-    SystemSecrets secrets = new SystemSecrets();
-    system.file().ifPresent(file -> mask.exempt(file.toAbsolutePath().toString()));
+    Path path = system.file().orElseThrow().toAbsolutePath();
+    mask.exempt(path.toString());
+    mask.add(List.of(), CredentialNames.CONFIGURED); // Activates it for the passwords of URLs.
+    SystemSecrets secrets = new SystemSecrets(mask, path.resolveSibling(""));
+    Credentials credentials = secrets.credentials;
     if (system instanceof SystemChoice.Composed(ComposeFile compose)) {
       ComposeSecrets inputs = ComposeSecrets.read(compose.path(), content, arguments);
-      inputs.variables().forEach(secrets::addVariable);
-      for (String secret : inputs.contents()) {
-        secrets.values.add(secret.strip());
-        secrets.addEmbedded(secret);
-      }
+      inputs.variables().forEach(credentials::addVariable);
+      inputs.contents().forEach(secret -> credentials.declare(secret.strip()));
       mask.exempt(compose.name());
       for (Service service : compose.services().values()) {
         mask.exempt(service.name());
         mask.exempt(service.image().reference());
         service.launch().environment().forEach(secrets::addVariable);
-        secrets.addEmbedded(String.join(" ", service.launch().words()));
-        service.files().forEach(file -> secrets.addEmbedded(file.content()));
+        credentials.addEmbedded(String.join(" ", service.launch().words()));
+        service.files().forEach(file -> credentials.addEmbedded(file.content()));
+        service.mounts().stream()
+            .filter(ServiceMount::isHostData)
+            .map(mount -> Path.of(mount.source()))
+            .forEach(source -> {
+              credentials.addFile(source);
+              ProgramFiles.find(source, Credentials::mayBeIn).forEach(credentials::addFile);
+            });
       }
       secrets.addSettings("", compose.settings(), mask);
     } else {
       secrets.addSettings("", content, mask);
     }
-    secrets.addTo(mask);
   }
 
-  private void addTo(SecretMask mask) {
-    mask.exempt(Path.of("").toAbsolutePath().toString());
-    mask.add(values, CredentialNames.CONFIGURED);
+  /** Adds the credentials in the files that {@code arguments} name. */
+  static void maskNamedFiles(List<String> arguments, SecretMask mask) {
+    arguments.forEach(new SystemSecrets(mask, Path.of(""))::addNamedFiles);
   }
 
   private void addSettings(String key, YamlNode node, SecretMask mask) {
@@ -100,10 +86,11 @@ final class SystemSecrets {
           mask.exempt(text.value());
         }
         addVariable(key, text.value());
+        addNamedFiles(text.value());
       }
       case YamlNode.Items list -> {
         list.items().forEach(item -> addSettings("", item, mask));
-        addEmbedded(
+        credentials.addEmbedded(
             list.items().stream()
                 .map(item -> item instanceof YamlNode.Text text ? text.value() : "")
                 .collect(Collectors.joining(" ")));
@@ -121,37 +108,15 @@ final class SystemSecrets {
   }
 
   private void addVariable(String name, String value) {
-    if (CredentialNames.isCredential(name)
-        || (CredentialNames.mayBeCredential(name)
-            && !PUBLIC_NAME.matcher(name).find()
-            && GENERATED_VALUE.matcher(value).matches())) {
-      add(value.strip().replaceFirst("^(?:Bearer|Basic|Token) +", ""));
+    if (NAMING_SETTING.matcher(name + "=" + value).find() && !value.contains("=")) {
+      credentials.mask().exempt(value);
     }
-    addEmbedded(value);
+    credentials.addVariable(name, value);
   }
 
-  private void addEmbedded(String text) {
-    SecretMask.URL_PASSWORD.matcher(text).results().forEach(url -> addEncoded(url.group(1)));
-    ASSIGNMENT
-        .matcher(text)
+  private void addNamedFiles(String text) {
+    PATH.matcher(text.replace("{here}/", ""))
         .results()
-        .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3)))
-        .filter(Objects::nonNull)
-        .forEach(this::addEncoded);
-  }
-
-  private void addEncoded(String value) {
-    add(value);
-    try {
-      add(URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8));
-    } catch (IllegalArgumentException unused) {
-      // Its percent signs are literal.
-    }
-  }
-
-  private void add(String value) {
-    if (!NO_SECRET.matcher(value).matches()) {
-      values.add(value);
-    }
+        .forEach(name -> credentials.addFile(directory.resolve(name.group())));
   }
 }

@@ -219,7 +219,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    */
   private static <T> GivenOptions withValue(Option<T> option, GivenOptions pluginOptions) {
     ScenarioKey<T> key = ScenarioKey.of(option);
-    return pluginOptions.with(key, option.writer().apply(key.read(pluginOptions)));
+    return pluginOptions.text(key).filter(SecretReferences::hasReference).isPresent()
+        ? pluginOptions
+        : pluginOptions.with(key, option.writer().apply(key.read(pluginOptions)));
   }
 
   private static Workload instantiateOrThrowUserError(WorkloadFactory factory, Scenario scenario) {

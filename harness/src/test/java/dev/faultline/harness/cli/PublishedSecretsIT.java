@@ -143,12 +143,9 @@ class PublishedSecretsIT {
   void seriesPublishNoSecret() throws Exception {
     action(1, "hunt --system compose.yaml --seed 1 --runs 2 --faults kill --threads 2");
     shell(0, "rm -r out");
-    Path campaign = action(1, "campaign nightly.yaml");
+    action(1, "campaign nightly.yaml");
     shell(0, "'" + ROOT + "/docs/ci/remove-unmasked' out");
     searchFiles(directory.resolve("out")); // The recipes cache this.
-    if (SEED == 1) { // The identifier that this finding had before secrets were masked.
-      assertThat(campaign.resolve("summary.md")).content().contains("F-18f5cda3");
-    }
 
     assertThat(leaks).isEmpty();
   }

@@ -3,19 +3,24 @@ package dev.faultline.harness.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.series.Harm;
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SystemSecretsTest {
   private final SecretMask mask = new SecretMask();
@@ -28,6 +33,10 @@ class SystemSecretsTest {
         "PGPASSWORD|postgres|postgres: password=postgres postgres://postgres:postgres@db|postgres: password={secret} postgres://postgres:{secret}@db",
         "DB_PASS|postgres_password|postgres needs a password, not postgres_password|postgres needs a password, not {secret}",
         "DB_PASSWORD|secret|a secret: password: 'secret'|a secret: password: '{secret}'",
+        "DB_PASSWORD|sunshine|sunshine, not sunshines|{secret}, not sunshines",
+        "DB_PASSWORD|483920|with 483920 at 12:00:01.483920|with {secret} at 12:00:01.483920",
+        "DB_PASSWORD|test|a test of --password test|a test of --password {secret}",
+        "MAX_TOKENS|100000|max_tokens=100000|max_tokens=100000",
         "DB_PASSWORD|hunter22|hunter hunter22 hunter#|hunter {secret} {secret}",
         "DB_PASSWORD|P@ss w0rd!|P%40ss+w0rd%21|{secret}",
         "DB_PASSWORD|пароль-один|bad пароль-один|bad {secret}",
@@ -42,6 +51,7 @@ class SystemSecretsTest {
       })
   void onlyTheSecretIsMasked(String name, String value, String text, String masked) {
     mask.exempt("orders-db");
+    mask.exempt("postgres:16");
     mask.exempt("DB_PASSWORD=Zq81-option");
     SystemSecrets.maskEnvironment(Map.of(name, value), mask);
 
@@ -80,19 +90,62 @@ class SystemSecretsTest {
   }
 
   @Test
-  void aMaskedCrashKeepsItsIdentifiers() {
-    String violation = "exited unasked: logged panic: bad login qZxWkVbNmLpR#tYu";
-    Identity plain = new Identity("shop", "set", new FindingKind("logs", violation));
-    Set<Harm> harms = Harm.group(List.of(plain)).keySet();
-    SystemSecrets.maskEnvironment(Map.of("A_TOKEN", "qZxWkVbNmLpR7tYu"), SecretMask.OUTPUT);
+  void aDeclaredSecretIsMaskedHoweverShortButJsonKeepsItsMembers() {
+    new Credentials(mask).declare("42");
+    new Credentials(mask).declare("seed");
 
-    Identity masked =
-        new Identity(
-            "shop", "set", FindingKind.parse(new FindingKind("logs", violation).toString()));
+    assertThat(mask.maskJson("{\"seed\":\"seed 42, not 420\",\"at\":\"10:42:07\",\"n\":42}"))
+        .isEqualTo("{\"seed\":\"{secret} {secret}, not 420\",\"at\":\"10:42:07\",\"n\":42}");
+  }
 
-    assertThat(masked.kind().title()).endsWith("bad login {secret}");
-    assertThat(masked).isEqualTo(plain).hasSameHashCodeAs(plain);
-    assertThat(masked.shortName()).isEqualTo(plain.shortName());
-    assertThat(Harm.group(List.of(masked)).keySet()).isEqualTo(harms);
+  @Test
+  void aConfigurationFileHasSecretsOnlyInItsLiterals(@TempDir Path directory) throws IOException {
+    new Credentials(mask)
+        .addFile(
+            Files.writeString(
+                directory.resolve("app.conf"),
+                """
+                # requirepass foobared
+                requirepass first-1x
+                db: {password: second-2x}
+                secrets: [licence]
+                proxy_pass http://backend;
+                "js-tokens": "^4.10.0",
+                """));
+
+    assertThat(mask.mask("foobared first-1x second-2x [licence] http://backend ^4.10.0"))
+        .isEqualTo("foobared {secret} {secret} [licence] http://backend ^4.10.0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFormerIdentifierAcceptsAMaskedCrash(boolean wasSealed) {
+    String token = wasSealed ? "mNbVcXzLkJhGfDsA" : "qZxWkVbNmLpRtYuI";
+    String prefix = "exited unasked: logged panic: bad login ";
+    String stored =
+        wasSealed
+            ? "%s{secret} {crc %s/%d %2$s/%3$d}"
+                .formatted(prefix, crc(prefix + token), (prefix + token).length())
+            : prefix + token;
+    if (!wasSealed) {
+      SystemSecrets.maskEnvironment(Map.of("A_TOKEN", token), SecretMask.OUTPUT);
+    }
+    String former = "F-" + crc("shop\nany\nlogs\n" + prefix + token);
+    String current = "F-" + crc("shop\nany\nlogs\n" + prefix + "{secret}");
+    Map<String, String> accepted = FormerNames.withCurrentIds(Map.of(former, "known"));
+
+    Identity masked = new Identity("shop", "set", new FindingKind("logs", stored));
+
+    assertThat(masked.kind()).hasToString("logs: " + prefix + "{secret}");
+    assertThat(masked.acceptedAs(accepted.keySet())).contains(current);
+    assertThat(accepted).containsOnlyKeys(current);
+    assertThat(FormerNames.acceptedByBoth(Map.of(former, "known"), accepted))
+        .containsOnlyKeys(current);
+  }
+
+  private static String crc(String text) {
+    CRC32 sum = new CRC32();
+    sum.update(text.getBytes(StandardCharsets.UTF_8));
+    return "%08x".formatted(sum.getValue());
   }
 }

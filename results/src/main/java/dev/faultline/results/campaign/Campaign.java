@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Property;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.compat.StoredNames;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -94,7 +94,7 @@ public record Campaign(
   public Campaign {
     cells = List.copyOf(cells);
     skipped = List.copyOf(skipped);
-    accepted = Collections.unmodifiableMap(new LinkedHashMap<>(accepted));
+    accepted = FormerNames.withCurrentIds(new LinkedHashMap<>(accepted));
   }
 
   /** Returns the cells of this shard, in the order in which they are run. */

@@ -1,5 +1,6 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
@@ -157,9 +158,10 @@ public record CampaignMerge(List<StoredCampaign> parts) {
 
   /** Returns the findings that all shards accept, in case their lists differ. */
   private Map<String, String> accepted() {
-    Map<String, String> accepted = new LinkedHashMap<>(parts.getFirst().campaign().accepted());
-    parts.forEach(part -> accepted.keySet().retainAll(part.campaign().accepted().keySet()));
-    return accepted;
+    return parts.stream()
+        .map(part -> part.campaign().accepted())
+        .reduce(FormerNames::acceptedByBoth)
+        .orElseThrow();
   }
 
   /** Returns when the last shard finished, or null if any is missing or unfinished. */

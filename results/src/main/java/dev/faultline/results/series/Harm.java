@@ -8,12 +8,14 @@ import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.NameChecksum;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -77,7 +79,7 @@ public record Harm(String key, String title, boolean namesCause) {
           .toList();
 
   public Harm {
-    key = NameChecksum.sealIfSecret(key);
+    key = FormerNames.mask(key);
   }
 
   private static List<String> words(Finding.Kind... kinds) {
@@ -121,9 +123,14 @@ public record Harm(String key, String title, boolean namesCause) {
       return new Harm(symptom.shortName(), symptom.title(), true);
     }
     boolean namesCause = kind.hasSymptom() || kind.appliesToAllWorkloads();
-    String key = NameChecksum.prepend(kind.checker() + ": ", kind.violation());
-    return new Harm(
-        namesCause ? NameChecksum.withoutHexadecimal(key) : key, kind.title(), namesCause);
+    UnaryOperator<String> keyOf =
+        violation -> {
+          String key = NameChecksum.prepend(kind.checker() + ": ", violation);
+          return namesCause ? NameChecksum.withoutHexadecimal(key) : key;
+        };
+    Harm harm = new Harm(keyOf.apply(kind.violation()), kind.title(), namesCause);
+    FormerNames.of(kind.violation()).forEach(name -> FormerNames.add(keyOf.apply(name), harm.key));
+    return harm;
   }
 
   /** Returns the harms that can show as this one, beginning with itself. */
@@ -140,11 +147,11 @@ public record Harm(String key, String title, boolean namesCause) {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Harm harm && NameChecksum.areSame(key, harm.key);
+    return other instanceof Harm harm && key.equals(harm.key);
   }
 
   @Override
   public int hashCode() {
-    return NameChecksum.of(key).crc();
+    return key.hashCode();
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.results.series;
 
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FormerNames;
 import dev.faultline.results.NameChecksum;
 import java.util.HexFormat;
 import java.util.List;
@@ -108,6 +109,18 @@ public record Identity(String system, String workload, FindingKind kind) {
   }
 
   static String identifier(String... parts) {
+    String identifier = checksum(parts);
+    for (int i = 0; i < parts.length; i++) {
+      String[] formerParts = parts.clone();
+      for (String former : FormerNames.of(parts[i])) {
+        formerParts[i] = former;
+        FormerNames.add(checksum(formerParts), identifier);
+      }
+    }
+    return identifier;
+  }
+
+  private static String checksum(String... parts) {
     NameChecksum sum =
         Stream.of(parts)
             .map(NameChecksum::of)

@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,8 +31,9 @@ import tools.jackson.databind.json.JsonMapper;
  * all apply {@link #OUTPUT}. Checkers see the original text, so masking changes no verdict.
  * Thread-safe.
  *
- * <p>A secret that is an ordinary word, such as {@code postgres}, is masked only in a URL or after
- * the name of a credential. Masking it everywhere would ruin the output, and reveal the word.
+ * <p>A secret that is a plain word or number is masked only as a whole word. If it is also a public
+ * name, such as {@code postgres}, or is short and not declared, it is masked only in a URL or after
+ * the name of a credential: masking it everywhere would ruin the output, and reveal the word.
  */
 public final class SecretMask {
   /**
@@ -55,6 +57,16 @@ public final class SecretMask {
       Pattern.compile("(?s).{0,5}|[A-Za-z][a-z]{0,12}|[A-Z]{1,13}|[\\d.]{1,12}|[#-]+");
   private static final Pattern JSON_STRING = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")( ?:)?");
   private static final int MAX_LABEL_LENGTH = 40;
+  private static final int MIN_UNDECLARED_LENGTH = 6;
+
+  /** Matches a position within a word, or within a number such as a time or an address. */
+  private static final Pattern WITHIN_WORD =
+      Pattern.compile(
+          "(?<=\\p{Alnum})(?<!\\\\[nrt])(?=\\p{Alnum})|(?<=\\d[-:.,])(?=\\d)|(?<=\\d)(?=[-:.,]\\d)");
+
+  /** Words of Faultline's own commands, placeholders and histories. */
+  private static final Set<String> RESERVED_WORDS =
+      Set.of("faultline secret password env invoke ok fail info nemesis read write".split(" "));
 
   /**
    * The search patterns.
@@ -67,6 +79,7 @@ public final class SecretMask {
 
   private final Set<String> publicTexts = new ConcurrentSkipListSet<>();
   private final Set<String> secrets = new LinkedHashSet<>();
+  private final Set<String> declared = new ConcurrentSkipListSet<>();
   private volatile @Nullable Search search;
 
   /**
@@ -79,7 +92,7 @@ public final class SecretMask {
         || search == null) {
       List<String> forms =
           secrets.stream()
-              .filter(WORD.asMatchPredicate().negate())
+              .filter(secret -> secret.length() >= MIN_UNDECLARED_LENGTH)
               .flatMap(SecretMask::formsOf)
               .filter(WORD.asMatchPredicate().negate())
               .distinct()
@@ -89,8 +102,13 @@ public final class SecretMask {
               List.copyOf(secrets),
               forms,
               new SecretFragments(forms),
-              Pattern.compile(credentialName + "(?:[\\\\\"']* ?[:=] ?[\\\\\"']*| [\\\\\"']+)\\z"));
+              Pattern.compile(credentialName + "(?:[\\\\\"']* ?[:=] ?[\\\\\"']*| [\\\\\"']*)\\z"));
     }
+  }
+
+  /** Masks {@code secret}, which has been {@linkplain #add added}, however short it is. */
+  public void declare(String secret) {
+    declared.add(secret);
   }
 
   /**
@@ -104,6 +122,11 @@ public final class SecretMask {
   /** Returns false if no text would be changed. */
   public boolean isActive() {
     return search != null;
+  }
+
+  /** Returns whether any secret is known, beyond the passwords of URLs. */
+  public synchronized boolean hasSecrets() {
+    return !secrets.isEmpty();
   }
 
   private static Stream<String> formsOf(String secret) {
@@ -138,7 +161,7 @@ public final class SecretMask {
 
   /** Returns {@code text} without secrets. It keeps its number of lines. */
   public String mask(String text) {
-    return replace(text, unused -> PLACEHOLDER);
+    return replace(text, find(text, true), unused -> PLACEHOLDER);
   }
 
   /** Masks consecutive lines together, because a secret may be wrapped across them. */
@@ -193,19 +216,53 @@ public final class SecretMask {
               quoted.contains("\\")
                   ? JsonMapper.shared().readTree(quoted).asString()
                   : quoted.substring(1, quoted.length() - 1);
-          String masked = replace(text, string.group(2) == null ? inValues : inNames);
+          boolean isValue = string.group(2) == null;
+          String masked = replace(text, find(text, isValue), isValue ? inValues : inNames);
           return masked.equals(text)
               ? "$0"
               : Matcher.quoteReplacement(JsonWriter.toString(Json.of(masked))) + "$2";
         });
   }
 
-  private String replace(String text, UnaryOperator<String> placeholder) {
+  /**
+   * Returns the content of a file without the secrets that it contains verbatim, for a checksum.
+   * Unlike {@link #mask}, this does not depend on what the command has {@linkplain #exempt
+   * exempted}.
+   */
+  public String withoutSecrets(String content) {
     Search current = search;
     if (current == null) {
-      return text;
+      return content;
     }
-    BitSet hidden = find(text, current);
+    BitSet hidden = new BitSet();
+    current.forms.forEach(
+        form -> positions(content, form).forEach(at -> hidden.set(at, at + form.length())));
+    for (String secret : current.secrets) {
+      boolean isCertain = declared.contains(secret) || content.strip().equals(secret);
+      wordPositions(content, secret)
+          .filter(at -> isCertain || followsLabel(content, at, current))
+          .forEach(at -> hidden.set(at, at + secret.length()));
+    }
+    return replace(content, hidden, unused -> PLACEHOLDER);
+  }
+
+  /**
+   * Returns whether {@code text} contains a secret. Unless it is declared, a public name or three
+   * characters do not count.
+   */
+  public boolean isIn(String text) {
+    Search current = search;
+    return current != null
+        && current.secrets.stream()
+            .anyMatch(secret ->
+                (current.forms.contains(secret)
+                        ? text.contains(secret)
+                        : wordPositions(text, secret).findAny().isPresent())
+                    && (declared.contains(secret)
+                        || (secret.length() > 3 && !isPublicWord(secret))));
+  }
+
+  private static String replace(String text, BitSet hidden, UnaryOperator<String> placeholder) {
     if (hidden.isEmpty()) {
       return text;
     }
@@ -222,9 +279,17 @@ public final class SecretMask {
     return masked.append(text, end, text.length()).toString();
   }
 
-  /** Returns the positions in {@code text} that belong to secrets. */
-  private BitSet find(String text, Search current) {
+  /**
+   * Returns the positions in {@code text} that belong to secrets.
+   *
+   * @param findsWords false for the name of a JSON member, which readers depend on
+   */
+  private BitSet find(String text, boolean findsWords) {
     BitSet hidden = new BitSet();
+    Search current = search;
+    if (current == null) {
+      return hidden;
+    }
     BiConsumer<Integer, Integer> hide =
         (start, end) -> {
           if (!isExempt(text.substring(start, end))) {
@@ -239,24 +304,47 @@ public final class SecretMask {
         };
     current.fragments.find(text, hide);
     for (String form : current.forms) {
-      for (int at = text.indexOf(form); at >= 0; at = text.indexOf(form, at + 1)) {
-        hide.accept(at, at + form.length());
-      }
+      positions(text, form).forEach(at -> hide.accept(at, at + form.length()));
     }
     for (String secret : current.secrets) {
-      for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
-        int end = at + secret.length();
-        if ((end == text.length() || !SecretFragments.isAlphanumeric(text.charAt(end)))
-            && current.label.matcher(text).region(Math.max(0, at - MAX_LABEL_LENGTH), at).find()) {
-          hideAfterSeparator.accept(at, end);
-        }
-      }
+      boolean isMaskedAnywhere =
+          findsWords && (secret.length() >= MIN_UNDECLARED_LENGTH || declared.contains(secret));
+      wordPositions(text, secret)
+          .forEach(at -> {
+            if (isMaskedAnywhere && !isPublicWord(secret)) {
+              hidden.set(at, at + secret.length());
+            } else if (followsLabel(text, at, current)) {
+              hideAfterSeparator.accept(at, at + secret.length());
+            }
+          });
     }
     URL_PASSWORD
         .matcher(text)
         .results()
         .forEach(url -> hideAfterSeparator.accept(url.start(1), url.end(1)));
     return hidden;
+  }
+
+  private static IntStream positions(String text, String part) {
+    return IntStream.iterate(text.indexOf(part), at -> at >= 0, at -> text.indexOf(part, at + 1));
+  }
+
+  private static IntStream wordPositions(String text, String word) {
+    return positions(text, word)
+        .filter(at -> !isWithinWord(text, at) && !isWithinWord(text, at + word.length()));
+  }
+
+  private static boolean isWithinWord(String text, int at) {
+    return WITHIN_WORD.matcher(text).region(at, at).useTransparentBounds(true).lookingAt();
+  }
+
+  private static boolean followsLabel(String text, int at, Search current) {
+    return current.label.matcher(text).region(Math.max(0, at - MAX_LABEL_LENGTH), at).find();
+  }
+
+  private boolean isPublicWord(String word) {
+    return RESERVED_WORDS.contains(word)
+        || publicTexts.stream().anyMatch(text -> wordPositions(text, word).findAny().isPresent());
   }
 
   private boolean isExempt(String piece) {

@@ -8,12 +8,14 @@ import com.github.dockerjava.api.model.PullResponseItem;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.process.ParentDeathSignal;
+import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +34,16 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
   /** The label in which {@code docker/build-images} records the checksum of an image's sources. */
   private static final String SOURCES_LABEL = "dev.faultline.sources";
 
+  /** Also masks the credentials among the image's variables. Every image is checked before use. */
   @Override
   public boolean isLocal(String reference) throws EnvironmentException {
     try {
-      client.inspectImageCmd(reference).exec();
+      Optional.ofNullable(client.inspectImageCmd(reference).exec().getConfig())
+          .flatMap(config -> Optional.ofNullable(config.getEnv()))
+          .stream()
+          .flatMap(Arrays::stream)
+          .map(variable -> variable.split("=", 2))
+          .forEach(parts -> Credentials.OUTPUT.addVariable(parts[0], parts[parts.length - 1]));
       return true;
     } catch (NotFoundException unused) {
       return false;

@@ -105,7 +105,7 @@ public record HostInputs(
       Optional<Path> found = moved.find(Path.of(file));
       if (found.isEmpty()) {
         changes.add(file + " (missing)");
-      } else if (!Checksums.of(found.get()).equals(checksum)) {
+      } else if (!Checksums.matches(found.get(), checksum)) {
         changes.add(ShellCommand.portablePath(found.get()));
       }
     });

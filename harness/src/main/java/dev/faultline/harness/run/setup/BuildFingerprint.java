@@ -7,8 +7,10 @@ import com.google.common.io.MoreFiles;
 import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.PlanSource;
+import dev.faultline.harness.scenario.ProgramFiles;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.results.text.SecretMask;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,8 +28,8 @@ import java.util.zip.ZipFile;
 /**
  * Identifies the code that a series of runs executes, so that the series is resumed only with the
  * same code. It covers the {@link ProgramChecksums}, the modules of scripts, the variables and
- * secrets of Compose services, test commands, the plan file, and Faultline's own jars, which
- * contain the bundled server. Programs on other hosts are not covered.
+ * files of Compose services without their secrets, test commands, the plan file, and Faultline's
+ * own jars, which contain the bundled server. Programs on other hosts are not covered.
  */
 public final class BuildFingerprint {
 
@@ -58,8 +60,10 @@ public final class BuildFingerprint {
           setup.request().resolveImages();
           setup.request().system().ability(ComposeProject.class).stream()
               .flatMap(project -> project.services().values().stream())
-              .forEach(
-                  service -> checksums.add(service.name() + service.launch() + service.files()));
+              .forEach(service ->
+                  checksums.add(
+                      SecretMask.OUTPUT.withoutSecrets(
+                          service.name() + service.launch() + service.files())));
           // The first run may build Faultline's own images, from the same sources.
           List<ContainerImage> images =
               setup.request().images().stream().filter(image -> image.recipe().isEmpty()).toList();

@@ -8,7 +8,6 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SystemChoice;
-import dev.faultline.nemeses.CredentialNames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -117,18 +116,7 @@ public final class IgnoredOptions {
   private void addOptions(
       GivenOptions given, RunRequest run, Predicate<ScenarioKey<?>> isOverridden) {
     argumentWarnings.addAll(
-        MisspelledArguments.warnings(
-            run.scenario().system(), run.scenario().cluster().options().arguments()));
-    run.scenario().cluster().options().arguments().stream()
-        .filter(word -> word.contains("="))
-        .map(word -> word.substring(0, word.indexOf('=')))
-        .filter(
-            name -> name.matches("[A-Z\\d_]+|(?i).*passw.*") && CredentialNames.isCredential(name))
-        .map(name ->
-            "--arguments: '"
-                + name
-                + "' is stored and printed unmasked, because replays need it; pass a real secret in the environment")
-        .forEach(argumentWarnings::add);
+        MisspelledArguments.warnings(run.scenario().system(), run.scenario().storedArguments()));
 
     for (ScenarioKey<?> key : given.chosenKeys()) {
       Occurrence option = new Occurrence(key, given.filePosition(key));

@@ -15,6 +15,7 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.ProgramFiles;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
@@ -258,9 +259,16 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
    * was only moved does not count.
    */
   public List<String> missingFrom(ProgramChecksums current) {
-    return byFile.keySet().stream()
-        .filter(file -> !current.byFile.containsValue(byFile.get(file)))
-        .toList();
+    return List.copyOf(Maps.filterValues(byFile, checksum -> !current.has(checksum)).keySet());
+  }
+
+  /** Also accepts the checksum that an earlier release, which included secrets, has recorded. */
+  private boolean has(String checksum) {
+    return byFile.containsValue(checksum)
+        || byFile.keySet().stream()
+            .map(Path::of)
+            .anyMatch(file ->
+                Checksums.matches(file, checksum) && byFile.containsValue(Checksums.of(file)));
   }
 
   /** Returns a short identifier of the build that does not depend on paths; empty if unknown. */

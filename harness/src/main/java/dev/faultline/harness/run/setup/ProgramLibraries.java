@@ -2,6 +2,7 @@ package dev.faultline.harness.run.setup;
 
 import com.google.common.base.Splitter;
 import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.scenario.ProgramFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

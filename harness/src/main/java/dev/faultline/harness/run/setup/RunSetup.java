@@ -87,6 +87,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       List<String> reproduceCommands,
       boolean runsWorkload,
       boolean inspectsImages) {
+    requested.requireSecrets();
     LoadedSystem loaded = LoadedSystem.of(requested);
     try {
       loaded.check(requested);

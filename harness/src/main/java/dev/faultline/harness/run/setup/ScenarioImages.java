@@ -8,6 +8,7 @@ import dev.faultline.harness.image.UnpackedImage;
 import dev.faultline.harness.oci.ImageStore;
 import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.util.List;
 import java.util.Map;
@@ -70,10 +71,13 @@ public final class ScenarioImages implements ImageResolver {
   public UnpackedImage resolve(ImageReference reference) throws EnvironmentException {
     // Images are needed while a command is still being prepared, before it has a screen.
     Consumer<String> progress = System.err::println;
-    return pinned.get(
-        reference.name(),
-        digest ->
-            ImageStore.ofUser(System.getenv(), new EngineExport(progress), progress)
-                .load(reference, inheritedDigest(reference.name()).or(() -> digest)));
+    UnpackedImage image =
+        pinned.get(
+            reference.name(),
+            digest ->
+                ImageStore.ofUser(System.getenv(), new EngineExport(progress), progress)
+                    .load(reference, inheritedDigest(reference.name()).or(() -> digest)));
+    image.configuration().environment().forEach(Credentials.OUTPUT::addVariable);
+    return image;
   }
 }

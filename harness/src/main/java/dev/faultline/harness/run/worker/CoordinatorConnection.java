@@ -2,7 +2,9 @@ package dev.faultline.harness.run.worker;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
+import dev.faultline.results.FormerNames;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -16,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /** A worker's end of the connection to its coordinator. It also ends the worker's JVM. */
 public final class CoordinatorConnection {
@@ -86,14 +89,17 @@ public final class CoordinatorConnection {
   /** An exiting JVM deletes the nodes' files, so its results could be false and are withheld. */
   private void send(WorkerSignal signal) {
     if (!isExiting) {
-      output.writeBytes((signal.line() + "\n").getBytes(StandardCharsets.UTF_8));
+      Stream.concat(
+              WorkerSignal.FORMER_NAME.lines(FormerNames.currentByFormer()),
+              Stream.of(signal.line()))
+          .forEach(line -> output.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8)));
     }
   }
 
   private void listen() {
     try {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        WorkerSignal.in(line).ifPresent(this::receive);
+        receive(line);
       }
       abandonJob();
       FileTree.delete(directory);
@@ -105,15 +111,18 @@ public final class CoordinatorConnection {
     }
   }
 
-  private void receive(WorkerSignal signal) {
+  private void receive(String line) {
+    WorkerSignal signal = WorkerSignal.in(line).orElseThrow();
     switch (signal) {
+      case SECRET -> WorkerSignal.readPair(line, SecretReferences::define);
       case RUN -> {
         latest = new Job();
         jobs.add(latest);
       }
       case STORE, DISCARD -> latest.shouldStore.complete(signal == WorkerSignal.STORE);
       case CANCEL -> latest.cancel();
-      case READY, FOUND, DONE -> throw new IllegalStateException("only workers send " + signal);
+      case READY, FORMER_NAME, FOUND, DONE ->
+          throw new IllegalStateException("only workers send " + signal);
     }
   }
 

@@ -3,7 +3,9 @@ package dev.faultline.harness.run.worker;
 import com.google.common.collect.EvictingQueue;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
+import dev.faultline.results.FormerNames;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -101,22 +103,24 @@ public final class WorkerProcess implements Closeable {
   public boolean execute(StoreDecision decision, CompletableFuture<?> cancellation)
       throws IOException, EnvironmentException {
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    WorkerSignal.SECRET.lines(SecretReferences.variables()).forEach(input::println);
     send(WorkerSignal.RUN);
     var unused =
         CompletableFuture.anyOf(cancellation, finished)
             .whenComplete((result, error) -> cancelUnless(finished));
     try {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        WorkerSignal signal = WorkerSignal.in(line).orElse(null);
-        if (signal == WorkerSignal.DONE) {
-          return true;
-        } else if (signal == WorkerSignal.FOUND) {
-          send(decision.shouldStore() ? WorkerSignal.STORE : WorkerSignal.DISCARD);
-        } else if (signal == WorkerSignal.READY) {
-          isReady = true;
-        } else {
-          LOG.warn("worker {}: {}", process.pid(), line);
-          lastOutput.add(line);
+        switch (WorkerSignal.in(line).orElse(null)) {
+          case DONE -> {
+            return true;
+          }
+          case FOUND -> send(decision.shouldStore() ? WorkerSignal.STORE : WorkerSignal.DISCARD);
+          case FORMER_NAME -> WorkerSignal.readPair(line, FormerNames::add);
+          case READY -> isReady = true;
+          case null, default -> {
+            LOG.warn("worker {}: {}", process.pid(), line);
+            lastOutput.add(line);
+          }
         }
       }
     } finally {

@@ -1,4 +1,4 @@
-package dev.faultline.harness.run.setup;
+package dev.faultline.harness.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.faultline.harness.run.setup;
+package dev.faultline.harness.scenario;
 
 import com.google.common.io.MoreFiles;
 import dev.faultline.results.RunDirectory;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Finds the files of a program that its command line does not name. */
-final class ProgramFiles {
+public final class ProgramFiles {
 
   private static final List<String> EXTENSIONS =
       List.of("py", "js", "mjs", "cjs", "ts", "rb", "php");
@@ -44,25 +44,26 @@ final class ProgramFiles {
   private ProgramFiles() {}
 
   /** Returns the source files in and below the directory of {@code program}, if it is a script. */
-  static List<Path> modulesOf(Path program) {
+  public static List<Path> modulesOf(Path program) {
     return isSource(program) ? find(program.resolveSibling(""), ProgramFiles::isSource) : List.of();
   }
 
   /** Returns the source of a bind mount or, for a directory, its code and configuration. */
-  static List<Path> mountedFrom(Path source) {
+  public static List<Path> mountedFrom(Path source) {
     return Files.isDirectory(source)
         ? find(source, ProgramFiles::isCodeOrConfiguration)
         : List.of(source);
   }
 
   /** Returns the code and configuration in a directory on a Java class path. */
-  static List<Path> classesIn(Path directory) {
+  public static List<Path> classesIn(Path directory) {
     return find(
         directory,
         file -> List.of("class", "jar", "properties").contains(MoreFiles.getFileExtension(file)));
   }
 
-  private static List<Path> find(Path directory, Predicate<Path> isWanted) {
+  /** Returns the wanted files in and below {@code directory}, except libraries and results. */
+  static List<Path> find(Path directory, Predicate<Path> isWanted) {
     List<Path> found = new ArrayList<>();
     Deque<Path> pending = new ArrayDeque<>(entriesOf(directory));
     for (int i = 0; i < MAX_ENTRIES && !pending.isEmpty(); i++) {
