@@ -23,7 +23,12 @@
         <include>THIRD-PARTY-NOTICES.txt</include> <!-- Written by .ci/release. -->
         <include>checkers/src/main/java/**/package-info.java</include>
         <include>docker/README.md</include>
+        <include>docker/attended.sh</include>
         <include>docker/compose.yaml</include>
+        <include>docker/etcd/Dockerfile</include>
+        <include>docker/net/.dockerignore</include>
+        <include>docker/net/Dockerfile</include>
+        <include>docker/raft-server/Dockerfile</include>
         <include>docs/**</include>
         <include>harness/examples/*/pom.xml</include>
         <include>harness/examples/*/*.java</include>
@@ -48,6 +53,10 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>faultline</include>
+        <include>docker/build-images</include>
+        <include>docker/local-base</include>
+        <include>docker/net/agent</include>
+        <include>docker/net/answer</include>
         <include>harness/examples/*/*.py</include>
         <include>harness/systems/**/*.sh</include>
         <include>harness/systems/*/bin/*</include>

@@ -45,7 +45,8 @@ public final class HarnessLogging {
     root.addAppender(console);
     String level = System.getenv(LEVEL_VARIABLE);
     root.setLevel(Level.toLevel(level, Level.ERROR));
-    if (level == null) { // Testcontainers logs a missing engine verbosely, then also throws.
+    if (level == null) { // These log a missing engine or image verbosely, then also throw.
+      context.getLogger("com.github.dockerjava").setLevel(Level.OFF);
       context.getLogger("org.testcontainers").setLevel(Level.OFF);
     }
   }

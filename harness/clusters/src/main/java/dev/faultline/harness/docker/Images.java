@@ -3,17 +3,31 @@ package dev.faultline.harness.docker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.image.ArchiveReference;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Ensures that the engine has an image. A missing image is built if it is one of Faultline's and
- * the sources are available, and is pulled otherwise.
+ * Ensures that the engine has an image. A missing image is pulled, unless its name is in
+ * Faultline's namespace. Such an image is built instead, because anyone could publish one under
+ * that name, and {@code faultline/net} runs with the host's network.
  *
  * <p>An existing image is left alone, unless it is one of Faultline's and was built from different
- * sources than this checkout's. If the rebuild fails, the old image is used with a warning.
+ * sources than this installation's. If the rebuild fails, the old image is used with a warning.
  */
 record Images(Sources sources, Consumer<String> progress) {
+
+  /** A reference in Faultline's namespace on Docker Hub. The groups are its name and its tag. */
+  private static final Pattern OURS =
+      Pattern.compile(
+          "(?i)(?:(?:[\\w-]+\\.)*docker\\.(?:io|com)(?::\\d+)?/)?faultline/([^:@]+)(?::([^@]+))?(@.*)?");
+
+  /** The recipes, by the names of their images. */
+  private static final Map<String, String> RECIPES =
+      Map.of("net", "net", "etcd", "etcd", "raft-server", "raft", "faultline", "faultline");
 
   /**
    * Inspects, builds and pulls images. A recipe is an image's name in {@code docker/build-images}.
@@ -53,23 +67,45 @@ record Images(Sources sources, Consumer<String> progress) {
   /**
    * Makes sure that the engine has {@code reference}.
    *
-   * @param recipe its name in {@code docker/build-images}, if it is one of Faultline's images
+   * @param recipe its name in {@code docker/build-images}, if it is to be kept up to date
    * @throws EnvironmentException if it is missing and cannot be built or pulled
    */
   void ensure(String reference, Optional<String> recipe) throws EnvironmentException {
-    boolean canBuild = recipe.isPresent() && sources.canBuild();
-    boolean local = sources.isLocal(reference);
-    if (local && canBuild) {
-      rebuildIfStale(reference, recipe.get());
-    } else if (!local && canBuild) {
-      sources.build(recipe.get(), reference);
-    } else if (!local && ArchiveReference.parse(reference).isPresent()) {
+    Matcher ours = OURS.matcher(reference);
+    if (sources.isLocal(reference)) {
+      if (recipe.isPresent() && sources.canBuild()) {
+        rebuildIfStale(reference, recipe.get());
+      }
+    } else if (ours.matches()) {
+      build(reference, ours);
+    } else if (ArchiveReference.parse(reference).isPresent()) {
       throw new EnvironmentException(
           "only --cluster simulated can run the image archive " + reference,
           "Load it with 'docker load', and use the image's name.");
-    } else if (!local) {
+    } else {
       sources.pull(reference);
     }
+  }
+
+  /** Builds only {@code latest}: any other tag names a version that the sources may not be. */
+  private void build(String reference, Matcher parts) throws EnvironmentException {
+    String recipe = RECIPES.get(parts.group(1));
+    String tag = Objects.requireNonNullElse(parts.group(2), "latest");
+    String problem =
+        "the image " + reference + " is missing, and Faultline's images are never pulled";
+    if (recipe == null || parts.group(3) != null) {
+      throw new EnvironmentException(problem, "Build it, or use another image.");
+    }
+    String options =
+        tag.equals("latest")
+            ? ""
+            : (recipe.equals("etcd") ? "--etcd-version " : "--tag ") + tag + " ";
+    if (!options.isEmpty() || !sources.canBuild()) {
+      throw new EnvironmentException(
+          problem,
+          "In a checkout or release of Faultline, run: docker/build-images " + options + recipe);
+    }
+    sources.build(recipe, reference);
   }
 
   private void rebuildIfStale(String reference, String recipe) {

@@ -37,16 +37,44 @@ class ImagesTest {
     assertThat(sources.done).isEmpty();
   }
 
-  @Test
-  void aMissingImageIsBuiltIfItHasARecipeAndOtherwisePulled() throws Exception {
-    images.ensure("x/etcd", ETCD);
-    images.ensure("x/raft", OURS);
-    images.ensure("somebody/else", Optional.empty());
-    sources.builds = false; // An installation without sources.
-    images.ensure("x/etcd", ETCD);
-    assertThat(sources.done)
-        .containsExactly(
-            "build etcd: x/etcd", "build raft: x/raft", "pull somebody/else", "pull x/etcd");
+  @ParameterizedTest
+  @CsvSource({
+    "faultline/net:latest,                  net",
+    "faultline/etcd,                        etcd",
+    "docker.io/faultline/raft-server,       raft",
+    "index.docker.io/faultline/net:latest,  net",
+    "registry-1.docker.io/faultline/net,    net"
+  })
+  void aMissingImageOfOursIsBuiltWhoeverNamesIt(String reference, String recipe) throws Exception {
+    images.ensure(reference, Optional.empty());
+    assertThat(sources.done).containsExactly("build " + recipe + ": " + reference);
+
+    sources.done.clear();
+    sources.builds = false; // The library, or the image of Faultline.
+    assertThatThrownBy(() -> images.ensure(reference, Optional.of(recipe)))
+        .isInstanceOf(EnvironmentException.class)
+        .hasMessageEndingWith("docker/build-images " + recipe);
+    assertThat(sources.done).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "faultline/etcd:3.4.23,         docker/build-images --etcd-version 3.4.23 etcd",
+    "faultline/raft-server:0.1.0,   docker/build-images --tag 0.1.0 raft",
+    "faultline/net@sha256:0123,     another image.",
+    "faultline/base-net:1,          another image."
+  })
+  void anotherVersionIsNeitherBuiltNorPulled(String reference, String advice) {
+    assertThatThrownBy(() -> images.ensure(reference, Optional.empty()))
+        .hasMessageEndingWith(advice);
+    assertThat(sources.done).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"somebody/else", "faultline-test/store", "localhost:5000/faultline/net"})
+  void anyOtherMissingImageIsPulled(String reference) throws Exception {
+    images.ensure(reference, Optional.empty());
+    assertThat(sources.done).containsExactly("pull " + reference);
   }
 
   @Test
@@ -72,10 +100,12 @@ class ImagesTest {
   @Test
   void anUnavailableImageIsAnError() {
     sources.fails = true;
-    assertThatThrownBy(() -> images.ensure("x/raft", OURS))
+    assertThatThrownBy(() -> images.ensure("faultline/raft-server", OURS))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("no compiler");
-    assertThat(sources.done).as("a pull would hide why").containsExactly("build raft: x/raft");
+    assertThat(sources.done)
+        .as("a pull would hide why")
+        .containsExactly("build raft: faultline/raft-server");
   }
 
   @Test
