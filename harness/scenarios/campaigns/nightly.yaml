@@ -35,7 +35,6 @@ matrix:
     duration: 30s
     seeds: 10
     workload: lock
-    sleepers: 0       # A stalled holder loses its lock even on a correct system.
     faults: [[partition, kill, pause]]
   - name: paxos
     cluster: simulated

@@ -135,7 +135,7 @@ final class ScenarioOptions {
       return "Test the set-up of this system, system file or Docker Compose file instead of the machine.";
     }
     if (command.equals("hunt") && key.word().equals("stalled-holders")) {
-      return key.description() + " Default: 0.";
+      return key.description().replaceFirst("Default: .*", "Default: 0.");
     }
     return command.equals("hunt") && ScenarioGenerator.varies(key)
         ? key.description() + " Default: varied."

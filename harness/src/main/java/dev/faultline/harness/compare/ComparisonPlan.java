@@ -15,7 +15,6 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SystemChoice;
-import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.SystemDescription;
@@ -48,8 +47,6 @@ public record ComparisonPlan(
     Optional<ScenarioGenerator> generator) {
 
   private static final Duration WARM_UP_DURATION = Duration.ofSeconds(10);
-  private static final ScenarioKey<?> STALLED_HOLDERS =
-      Scenario.key("stalled-holders").orElseThrow();
 
   /**
    * Plans a comparison and validates it before anything is started.
@@ -159,20 +156,14 @@ public record ComparisonPlan(
 
   /**
    * Adds the run defaults of all system files to {@code options}, so that they apply to every
-   * system. Earlier systems take precedence. Stalled lock holders are disabled unless requested,
-   * because no system is to blame for the violations that they cause.
+   * system. Earlier systems take precedence.
    */
   private static GivenOptions sharedOptions(List<ComparedSystem> systems, GivenOptions options) {
     GivenOptions shared = options;
     for (ComparedSystem system : systems) {
       shared = shared.withDefaultsOf(SystemChoice.of(system.system(), shared));
     }
-    boolean supportsStalledHolders =
-        WorkloadCatalog.workloadOptionNames(Scenario.resolve(systems.getFirst().applyTo(shared)))
-            .contains(STALLED_HOLDERS.word());
-    return supportsStalledHolders && shared.text(STALLED_HOLDERS).isEmpty()
-        ? shared.with(STALLED_HOLDERS, "0")
-        : shared;
+    return shared;
   }
 
   /** Returns the systems by display name, after verifying that all support the same faults. */

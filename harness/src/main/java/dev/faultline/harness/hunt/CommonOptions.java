@@ -24,6 +24,7 @@ import dev.faultline.workloads.revisions.WatchWorkload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -45,7 +46,7 @@ final class CommonOptions implements Modifier {
    * The option for lock holders that stall beyond their lease. Such clients violate lock guarantees
    * on their own.
    */
-  static final ScenarioKey<Integer> STALLED_HOLDERS =
+  static final ScenarioKey<Optional<Integer>> STALLED_HOLDERS =
       Workloads.keyOf(ExclusiveResourceWorkload.STALL_PERCENT);
 
   /**
@@ -114,7 +115,7 @@ final class CommonOptions implements Modifier {
     run.choose(
         LoadSettings.TIMEOUT, random, ofSeconds(1), ofSeconds(1), ofSeconds(1), ofSeconds(10));
     run.choose(USE_LOCK_SERVICE, random, true, false);
-    run.set(STALLED_HOLDERS, 0);
+    run.set(STALLED_HOLDERS, Optional.of(0));
   }
 
   /**

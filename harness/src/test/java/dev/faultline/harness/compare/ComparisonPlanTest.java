@@ -98,7 +98,7 @@ class ComparisonPlanTest {
     ScenarioKey<?> sleepers = Scenario.key("sleepers").orElseThrow();
     GivenOptions lock = GivenOptions.NONE.with(Scenario.key("workload").orElseThrow(), "lock");
 
-    assertThat(plan(lock, "raft", "etcd").options().text(sleepers)).contains("0");
+    assertThat(plan(lock, "raft", "etcd").options().text(sleepers)).isEmpty();
     assertThat(plan(lock.with(sleepers, "20"), "raft", "etcd").options().text(sleepers))
         .contains("20");
   }

@@ -8,6 +8,8 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.coordination.LockChecker;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.History;
 import dev.faultline.harness.hunt.HuntedRun;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -16,6 +18,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,27 @@ class LockWorkloadsTest {
       throws Exception {
     assertThat(hunt(workload, Map.of("locking", locking, "sleepers", sleepers), 4))
         .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @CsvSource({"lock, 0", "fenced-lock, 20"})
+  void holdersStallByDefaultOnlyIfTheyAreFenced(String workload, String percent) throws Exception {
+    assertThat(simulate(workload, "")).isEqualTo(simulate(workload, percent));
+    assertThat(simulate(workload, "")).isNotEqualTo(simulate(workload, "50"));
+  }
+
+  private static List<Event> simulate(String workload, String stalledHolders) throws Exception {
+    Map<ScenarioKey<?>, String> options = new HashMap<>();
+    Map.of("cluster", "simulated", "workload", workload, "duration", "5s", "seed", "1")
+        .forEach((name, value) -> options.put(Scenario.key(name).orElseThrow(), value));
+    if (!stalledHolders.isEmpty()) {
+      options.put(Scenario.key("stalled-holders").orElseThrow(), stalledHolders);
+    }
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+      History history = SimulatedRun.of(setup.request()).history();
+      return IntStream.range(0, history.size()).mapToObj(history::event).toList();
+    }
   }
 
   /** In this run, every client that wins the lock during the faults loses the response. */

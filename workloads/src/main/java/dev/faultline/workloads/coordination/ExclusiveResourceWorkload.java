@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The lock, fenced-lock and leader election workloads. See the package documentation. */
@@ -48,14 +49,19 @@ public final class ExclusiveResourceWorkload {
           1,
           3_600);
 
-  public static final Option<Integer> STALL_PERCENT =
-      Option.number(
+  /** Only fencing tokens protect against a stalled holder, so {@code lock} has none by default. */
+  private static final int FENCED_STALL_PERCENT = 20;
+
+  public static final Option<Optional<Integer>> STALL_PERCENT =
+      new Option<>(
           "sleepers",
-          "20",
-          "Percentage of lock holders that stall until their lease has expired and then continue, as after a long GC pause.",
+          "N",
+          "",
+          "Percentage of lock holders that stall until their lease has expired and then continue, as after a long GC pause. Default: 0 for lock, and 20 for fenced-lock.",
           INAPPLICABLE_REASON,
-          0,
-          100);
+          text ->
+              text.isEmpty() ? Optional.empty() : Optional.of(Option.numberBetween(0, 100, text)),
+          percent -> percent.map(String::valueOf).orElse(""));
 
   /** The factory of the {@code lock} workload. */
   public static final WorkloadFactory LOCK =
@@ -189,12 +195,13 @@ public final class ExclusiveResourceWorkload {
   private static Generator lockMainPhase(Option.Values options, boolean fenced, int concurrency) {
     Option.requireThreads(options.of(Option.KEYS), concurrency);
     ExclusiveResource locks = lockResource(options, fenced);
+    int stallPercent = options.of(STALL_PERCENT).orElse(fenced ? FENCED_STALL_PERCENT : 0);
     return Generators.perKey(
         options.of(Option.KEYS),
         (number, unused) ->
             Generators.eachProcess(
                 new ExclusiveResourceClient(
-                    locks, options.of(TTL), options.of(STALL_PERCENT), LOCK_KEY + number)));
+                    locks, options.of(TTL), stallPercent, LOCK_KEY + number)));
   }
 
   private static Workload electionWorkload(int electionCount, int ttlSeconds) {
