@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation fails definitely if an error occurs before its COMMIT is sent, or if the COMMIT
  * reports a rollback. After any other error in a COMMIT, the outcome is unknown. A transaction that
  * times out is prevented from committing before its failure is reported. If a statement can commit
- * by itself, or the database has no transactions, errors are treated like those of a COMMIT.
+ * by itself, or a table has no transactions, errors are treated like those of a COMMIT.
  *
  * @param driver the JDBC driver that accepts {@code url}
  * @param url a node's JDBC URL; <code>{client}</code> stands for its host and port, and <code>
@@ -347,7 +347,7 @@ public record SqlDriver(
         Pattern.compile(
             "(?i)\\s*create\\s+(table|(unique\\s+)?index)\\s+if\\s+not\\s+exists\\s[^;]*;?\\s*");
 
-    private boolean done;
+    private volatile boolean done;
 
     synchronized void run(Connection database, List<String> statements) throws SQLException {
       if (done || statements.isEmpty()) {
@@ -480,6 +480,7 @@ public record SqlDriver(
     private final Map<String, InetSocketAddress> nodes;
     private final ConnectionSetup setup;
     private final TableSetup tableSetup;
+    private final SqlEngines engines = new SqlEngines();
 
     Transactions(
         Map<String, InetSocketAddress> nodes, ConnectionSetup setup, TableSetup tableSetup) {
@@ -547,7 +548,7 @@ public record SqlDriver(
               ? customStatements.getOrDefault(named.name(), List.of())
               : statements.values();
       return used.stream().noneMatch(Statement::mayCommit)
-          && database.getMetaData().supportsTransactions();
+          && engines.canRollBack(database, tableSetup.done || prepare.isEmpty());
     }
 
     @Override
@@ -620,7 +621,9 @@ public record SqlDriver(
       String state = error instanceof SQLException sql ? sql.getSQLState() : null;
       String code = Objects.requireNonNullElse(state, "sql");
       boolean wasRolledBack =
-          !code.equals(COMPLETION_UNKNOWN) && rollbackStates.stream().anyMatch(code::startsWith);
+          !engines.lacksTransactions()
+              && !code.equals(COMPLETION_UNKNOWN)
+              && rollbackStates.stream().anyMatch(code::startsWith);
       String rawText = Objects.requireNonNullElse(error.getMessage(), error.toString());
       return new OperationError(
           code, rawText.lines().findFirst().orElse(""), !gatePassed || wasRolledBack);

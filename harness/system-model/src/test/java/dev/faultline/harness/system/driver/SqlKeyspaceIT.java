@@ -113,6 +113,31 @@ class SqlKeyspaceIT {
         "root",
         "create user limited@'127.0.0.1'",
         "grant all on test.* to limited@'127.0.0.1'");
+    assertThat(outcomeOfHalfAnOperation("InnoDB")).isInstanceOf(Outcome.Fail.class);
+    for (String engine : List.of("MyISAM", "Aria", "MEMORY")) {
+      assertThat(outcomeOfHalfAnOperation(engine)).as(engine).isInstanceOf(Outcome.Info.class);
+    }
+  }
+
+  /** Inserts two rows with one statement, of which the second violates the primary key. */
+  private Outcome outcomeOfHalfAnOperation(String engine) throws IOException {
+    String file =
+        """
+        name: db
+        program: ./db
+        peers: direct
+        jdbc:
+          url: jdbc:mariadb://{client}/test?user=root
+          prepare:
+            - create or replace table half (k varchar(9) primary key) engine = ENGINE
+          read: select k from half
+          write: insert into half values (:key), (:key)
+        """;
+    Path path = Files.writeString(directory.resolve("half.yaml"), file.replace("ENGINE", engine));
+    try (ClientFactory clients = SystemFile.read(path, jdbc).driver().clients(nodes, TIMEOUT)) {
+      Client client = clients.open("n1").toCompletableFuture().join();
+      return client.invoke(new Operation.Write("k", 2)).toCompletableFuture().join();
+    }
   }
 
   private void start(String installed, String jar, String script) throws IOException {
