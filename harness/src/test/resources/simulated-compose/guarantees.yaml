@@ -9,6 +9,7 @@ services:
     volumes: ["www:/www"]
   db:
     <<: *busybox
+    build: .
     command: sh -ec 'test -f /www/page; sleep 0.5; exec httpd -f -p 80 -h /www'
     volumes: ["www:/www"]
     healthcheck: {test: "wget -q -O - http://127.0.0.1/page", interval: 400ms}

@@ -10,6 +10,9 @@ import java.util.Locale;
 public enum Cause {
   /** The run had too few occasions to test the property. Only a series of runs can judge it. */
   RARE,
+
+  /** Faultline has no means to test the property. It is reported, but is not required. */
+  UNCHECKED,
   /** The faults or the load left the system too little opportunity to serve. */
   PLAN,
   /** A requested fault did not fit into the run. */

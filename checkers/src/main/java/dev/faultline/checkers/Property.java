@@ -5,6 +5,7 @@ import dev.faultline.checkers.json.Members;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +80,10 @@ public record Property(
     return switch (status) {
       case HELD -> Verdict.valid();
       case VIOLATED -> Verdict.invalid();
-      case NOT_SHOWN -> cause == Cause.RARE ? Verdict.valid() : Verdict.unknown(detail);
+      case NOT_SHOWN ->
+          cause == Cause.RARE || cause == Cause.UNCHECKED
+              ? Verdict.valid()
+              : Verdict.unknown(detail);
     };
   }
 
@@ -99,6 +103,13 @@ public record Property(
             .with(DETAILS_KEY, new Json.Array(properties.stream().map(Property::json).toList())),
         result.elapsedNanos(),
         result.peakBytes());
+  }
+
+  /** Returns {@code result} with {@code more} properties after those that it has. */
+  public static CheckResult add(CheckResult result, List<Property> more) {
+    return more.isEmpty()
+        ? result
+        : attach(result, Stream.concat(allIn(result).stream(), more.stream()).toList());
   }
 
   /** Returns {@code result} with {@code cause} if it is UNKNOWN, and otherwise unchanged. */

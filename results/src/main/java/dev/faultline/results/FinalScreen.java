@@ -73,6 +73,8 @@ final class FinalScreen {
     addStatistics();
     if (run.verdict().equals("VALID")) {
       screen.text("not shown", PropertyText.describeRare(run.properties()));
+      PropertyText.unchecked(run.properties())
+          .forEach(each -> screen.text("unchecked", each.name() + ": " + each.detail()));
       FaultCoverage.describeGaps(run.deployment().nodes(), finished.history())
           .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
     }
@@ -364,7 +366,7 @@ final class FinalScreen {
     if (data != null && data.deletedBytes() > 0) {
       screen.text(
           "node data",
-          "%s kept, %s deleted; use --keep-data to keep all of it"
+          "%s kept, %s deleted; reproduce it with --keep-data for all"
               .formatted(
                   NumberText.bytes(data.retainedBytes()), NumberText.bytes(data.deletedBytes())));
     }

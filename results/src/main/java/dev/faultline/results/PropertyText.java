@@ -44,6 +44,15 @@ public final class PropertyText {
     return names.isEmpty() ? "" : "too few occasions for: " + String.join("; ", names);
   }
 
+  /** Names the properties that could not be tested; empty if there are none. */
+  public static String describeUnchecked(List<Property> properties) {
+    return String.join("; ", unchecked(properties).stream().map(Property::name).toList());
+  }
+
+  static List<Property> unchecked(List<Property> properties) {
+    return properties.stream().filter(each -> each.cause() == Cause.UNCHECKED).toList();
+  }
+
   private static String result(Property property) {
     Cause cause = property.cause();
     return cause == null ? property.status().label() : "not shown (" + cause.label() + ")";

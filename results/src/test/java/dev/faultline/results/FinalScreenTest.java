@@ -149,7 +149,7 @@ class FinalScreenTest {
     RunSummary run = Runs.summary("UNKNOWN", "no time", 2);
 
     assertThat(render(Runs.with(run, null, new RetainedData(12_400_000, 233_000_000))).lines())
-        .contains("  node data  12 MB kept, 233 MB deleted; use --keep-data to keep all of it");
+        .contains("  node data  12 MB kept, 233 MB deleted; reproduce it with --keep-data for all");
     assertThat(render(Runs.with(run, null, new RetainedData(900, 0)))).doesNotContain("node data");
   }
 

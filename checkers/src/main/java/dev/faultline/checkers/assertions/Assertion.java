@@ -122,6 +122,18 @@ public record Assertion(
     return line.contains(ASSERT);
   }
 
+  /** Returns whether {@code line} is evaluated guidance that has no {@link GuidanceValue}. */
+  static boolean isUnusableGuidance(String line) {
+    try {
+      return line.contains(GUIDANCE)
+          && member(ReportParser.parse(line), GUIDANCE) instanceof Json.Obj guidance
+          && wasEvaluated(guidance)
+          && GuidanceValue.of(guidance).isEmpty();
+    } catch (SyntaxException unused) {
+      return false; // Several reports share the line.
+    }
+  }
+
   /** Returns a notice that a report of {@code node} may have been lost. */
   static Assertion unreadable(String node, String reason, Json details) {
     return new Assertion(node, Type.NOTICE, reason, Outcome.UNREADABLE, "", details);

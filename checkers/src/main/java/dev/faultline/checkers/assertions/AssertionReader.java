@@ -1,5 +1,7 @@
 package dev.faultline.checkers.assertions;
 
+import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.LogFiles;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,12 @@ public final class AssertionReader {
    * uses a new message for each request would flood the history. Failures are always reported.
    */
   private static final int MAX_NON_FAILING = 10_000;
+
+  /** C's stdio writes a file in blocks of this size, and the rest only when the program exits. */
+  private static final int STDIO_BLOCK_BYTES = 4096;
+
+  private final Set<String> bufferingPrograms = new TreeSet<>();
+  private final Set<String> unusableGuidance = new TreeSet<>();
 
   /** The files by inode, where the platform has one, because a restart renames a node's files. */
   private final Map<Object, TailedFile> tails = new HashMap<>();
@@ -93,6 +102,28 @@ public final class AssertionReader {
         Comparator.comparing((Path file) -> file.endsWith(FILE) || file.endsWith(FALLBACK_FILE))
             .thenComparingInt(file -> file.toString().length()));
     return files;
+  }
+
+  /** Returns what the files do not show, after {@link #readRemaining}. */
+  List<Property> unchecked() {
+    List<Property> unchecked = new ArrayList<>();
+    if (!bufferingPrograms.isEmpty()) {
+      unchecked.add(
+          Property.notShown(
+              "last assertions",
+              Cause.UNCHECKED,
+              "the file of %s is empty or cut off, as when a program is killed with reports in its buffer; call setvbuf in the C++ SDK, or update it"
+                  .formatted(String.join(", ", bufferingPrograms))));
+    }
+    if (!unusableGuidance.isEmpty()) {
+      unchecked.add(
+          Property.notShown(
+              "guidance",
+              Cause.UNCHECKED,
+              "hunts ignore that of %s, which is neither numeric nor boolean"
+                  .formatted(String.join(", ", unusableGuidance))));
+    }
+    return unchecked;
   }
 
   /** Returns the number of files that have been read. */
@@ -173,12 +204,23 @@ public final class AssertionReader {
                     + " with a different NAME for each",
                 Json.NULL));
       }
+      // SSH hosts create both standard files in advance, so an empty one means nothing there.
+      if (isFinalRead
+          && attributes.size() % STDIO_BLOCK_BYTES == 0
+          && (attributes.size() > 0 || !Files.exists(path.resolveSibling(FALLBACK_FILE)))) {
+        bufferingPrograms.add(node);
+      }
       boolean isCommandFile = String.valueOf(path.getFileName()).startsWith(COMMAND_FILE_PREFIX);
       tail.read(
           file,
           (line, terminated) -> {
             if (Assertion.isAssertion(line)) {
               filesWithAssertions.add(tail);
+            }
+            if (isFinalRead && !terminated && ReportParser.isIncomplete(line)) {
+              bufferingPrograms.add(node);
+            } else if (isFinalRead && Assertion.isUnusableGuidance(line)) {
+              unusableGuidance.add(node);
             }
             if (terminated || isFinalRead) {
               parse(node, line, terminated).stream()

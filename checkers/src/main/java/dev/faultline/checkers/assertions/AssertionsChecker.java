@@ -10,6 +10,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.Assertion.Outcome;
 import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.faults.FaultWindow;
@@ -127,15 +128,16 @@ public final class AssertionsChecker implements Checker {
       }
     }
     FaultWindows faults = FaultWindows.of(history);
+    List<Property> unchecked = reader.unchecked();
     CheckResult result =
         new CheckOutcome(
                 failures.values().stream().map(report -> finding(report, history, faults)).toList(),
                 validSummary(reached),
-                lost.orElse(reports.isEmpty() ? NO_ASSERTIONS : null))
+                lost.orElse(reports.isEmpty() && unchecked.isEmpty() ? NO_ASSERTIONS : null))
             .with(REACHED, new Json.Obj(reached))
             .with(REPORTS, reports.size() + lost.stream().count())
             .toResult(NAME, startNanos);
-    return Property.withCause(result, Cause.ASSERTIONS);
+    return Property.add(Property.withCause(result, Cause.ASSERTIONS), unchecked);
   }
 
   private static String lostReportReason(Assertion notice) {
@@ -156,6 +158,7 @@ public final class AssertionsChecker implements Checker {
   /** Returns whether {@code result} comes from this checker and has no assertions at all. */
   public static boolean isEmpty(CheckResult result) {
     return result.checker().equals(NAME)
+        && result.verdict() instanceof Verdict.Unknown
         && Json.of(0).equals(result.details().members().get(REPORTS));
   }
 

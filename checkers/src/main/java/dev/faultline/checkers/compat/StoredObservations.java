@@ -10,6 +10,9 @@ public final class StoredObservations {
   /** The member of a fault event that holds the observation. */
   public static final String MEMBER = "seen";
 
+  /** The observation of a custom fault that has no probe. */
+  public static final String NO_PROBE = "the fault started, but has no probe to verify it";
+
   private record Phrase(String current, String stored) {}
 
   private static final List<Phrase> PHRASES =
@@ -27,8 +30,7 @@ public final class StoredObservations {
               "it was not in place before its time was up"),
           new Phrase("the fault could not be started: ", "it did not begin: "),
           new Phrase("its probe did not detect the fault", "its probe does not show it"),
-          new Phrase(
-              "the fault started, but has no probe to verify it", "it began; no probe tells more"),
+          new Phrase(NO_PROBE, "it began; no probe tells more"),
           new Phrase(", losesUnsyncedWrites=", ", forgetful="));
 
   private StoredObservations() {}

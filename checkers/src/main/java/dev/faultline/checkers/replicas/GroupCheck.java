@@ -57,6 +57,7 @@ final class GroupCheck {
   private final Set<String> joining = new HashSet<>();
 
   private final List<String> missingFields = new ArrayList<>();
+  private final Set<String> nodesWithData = new HashSet<>();
   private int checked;
 
   GroupCheck(History history, SampledGroup group) {
@@ -93,6 +94,9 @@ final class GroupCheck {
           && history.value(event) instanceof Json.Obj value
           && group.nodes().contains(Members.text(value, "node"))) {
         missingFields.removeAll(value.members().keySet());
+        if (Members.number(value, "applied") > 0) {
+          nodesWithData.add(Members.text(value, "node"));
+        }
         if (event < corruptionEvent) {
           add(new Observation(event, StateSample.of(value)));
           checked++;
@@ -119,6 +123,12 @@ final class GroupCheck {
                 Cause.CONFIGURATION,
                 "%sno node ever reported a usable '%s'; correct it under 'status' in the system file, or in the driver"
                     .formatted(prefix(), missingFields.getFirst())));
+    properties.add(
+        Property.notShown(
+            prefix() + "node states between polls",
+            Cause.UNCHECKED,
+            "only samples of %s were seen; %s"
+                .formatted(String.join(", ", group.nodes()), summary(checked))));
     if (group.nodes().size() > 1 && group.checks().contains(StateCheck.HASHES)) {
       properties.add(
           hashes.comparedPositions() > 0
@@ -134,6 +144,15 @@ final class GroupCheck {
         && missingFields.isEmpty()
         && idleEvent < history.size()) {
       properties.add(Property.held(ReplicaChecker.CATCH_UP, group.nodes().size()));
+      for (String node : group.nodes()) {
+        if (!nodesWithData.isEmpty() && !nodesWithData.contains(node)) {
+          properties.add(
+              Property.notShown(
+                  node + " catches up",
+                  Cause.UNCHECKED,
+                  "it stayed at position 0, as a witness may"));
+        }
+      }
     }
     return properties;
   }
@@ -175,7 +194,9 @@ final class GroupCheck {
         + " checked"
         + (corruptionEvent < history.size() ? " before the first corruption" : "")
         + (group.checks().contains(StateCheck.HASHES)
-            ? ", hashes compared at " + Plurals.of(hashes.comparedPositions(), "position")
+            ? ", hashes compared at "
+                + Plurals.of(hashes.comparedPositions(), "position")
+                + (upgradeEvent < history.size() ? " before the upgrade" : "")
             : "");
   }
 

@@ -76,7 +76,10 @@ record FaultProperties(History history, FaultWindows faults) {
     }
     long effective = countEffective(windows);
     if (effective > 0) {
-      return Property.held(RunProperties.effectOf(kind), effective);
+      return windows.stream().anyMatch(this::lacksProbe)
+          ? Property.notShown(
+              RunProperties.effectOf(kind), Cause.UNCHECKED, "it was started, but has no 'probe'")
+          : Property.held(RunProperties.effectOf(kind), effective);
     }
     String detail =
         "the planned fault "
@@ -87,6 +90,12 @@ record FaultProperties(History history, FaultWindows faults) {
     return isRequired
         ? Property.notShown(RunProperties.effectOf(kind), Cause.FAULT, detail)
         : Property.rare(RunProperties.effectOf(kind), 0, detail);
+  }
+
+  private boolean lacksProbe(FaultWindow window) {
+    return window.isStopped()
+        && StoredObservations.fromStored(observationSinceStart(window))
+            .contains(StoredObservations.NO_PROBE);
   }
 
   /**

@@ -3,8 +3,10 @@ package dev.faultline.checkers.assertions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
@@ -16,6 +18,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AssertionsCheckerTest {
 
@@ -85,6 +89,35 @@ class AssertionsCheckerTest {
     CheckResult noted =
         check(new Script().nemesis("assertion", told("n2", "always", "no debts", "broken")), logs);
     assertThat(noted.violations()).singleElement().matches(finding -> finding.events().size() == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          last assertions | ''
+          last assertions | {"antithesis_assert":{"assert_type":"alw
+          guidance | {"antithesis_guidance":{"guidance_type":"json","guidance_data":[1],"message":"m"}}
+          """)
+  void whatAFileCannotShowIsUnchecked(String property, String content, @TempDir Path logs)
+      throws IOException {
+    Files.writeString(
+        Files.createDirectory(logs.resolve("n2")).resolve(AssertionReader.FILE), content);
+    CheckResult result = check(new Script(), logs);
+    assertThat(result.verdict()).isEqualTo(Verdict.valid());
+    assertThat(AssertionsChecker.isEmpty(result)).isFalse();
+    assertThat(Property.allIn(result))
+        .filteredOn(each -> each.cause() == Cause.UNCHECKED)
+        .map(Property::name)
+        .containsExactly(property);
+  }
+
+  @Test
+  void theEmptyFilesOfAnSshHostMeanNothing(@TempDir Path logs) throws IOException {
+    Files.createFile(Files.createDirectory(logs.resolve("n2")).resolve(AssertionReader.FILE));
+    Files.createFile(logs.resolve("n2").resolve(AssertionReader.FALLBACK_FILE));
+    assertThat(AssertionsChecker.isEmpty(check(new Script(), logs))).isTrue();
   }
 
   @Test

@@ -3,8 +3,11 @@ package dev.faultline.checkers.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Script;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.List;
 import java.util.OptionalLong;
@@ -173,5 +176,23 @@ class GroupCheckTest {
     assertThat(result.findings())
         .singleElement()
         .matches(finding -> finding.claim().contains("reported term 2"));
+  }
+
+  @Test
+  void aPassSaysWhatWasSampled() {
+    CheckResult result = check("n1 leader 2; n2 follower 2", false);
+    assertThat(result.verdict()).isEqualTo(Verdict.valid());
+    assertThat(Property.allIn(result))
+        .filteredOn(each -> each.cause() == Cause.UNCHECKED)
+        .singleElement()
+        .satisfies(each -> assertThat(each.detail()).contains("n1, n2, n3", "2 node states"));
+  }
+
+  @Test
+  void aNodeThatMayBeAWitnessIsNamed() {
+    assertThat(Property.allIn(check("n1 @1 a; n2 @1 a; n3 @0 z; recovered; final", false)))
+        .filteredOn(each -> each.cause() == Cause.UNCHECKED)
+        .map(Property::name)
+        .containsExactly("node states between polls", "n3 catches up");
   }
 }

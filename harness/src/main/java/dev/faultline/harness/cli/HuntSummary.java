@@ -238,6 +238,7 @@ record HuntSummary(
     }
     notes.add(
         Map.entry("not shown", findings.isEmpty() ? PropertyText.describeRare(properties) : ""));
+    notes.add(Map.entry("unchecked", PropertyText.describeUnchecked(properties)));
     notes.add(Map.entry("continue", resume));
     notes.removeIf(note -> note.getValue().isEmpty());
     omissions

@@ -12,6 +12,7 @@ import dev.faultline.harness.run.lifecycle.ClusterPhase;
 import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.report.CheckerSuite;
+import dev.faultline.harness.run.report.EnvironmentLimits;
 import dev.faultline.harness.run.report.ExecutionCheck;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.compare.MetricsCollector;
@@ -67,7 +68,10 @@ record RunExecutor(
     Optional<List<CheckResult>> checked =
         checkUnlessCancelled(
             recording,
-            new ExecutionCheck(interruptions.failure(), cluster.get().health().overloaded()));
+            new ExecutionCheck(
+                interruptions.failure(),
+                cluster.get().health().overloaded(),
+                EnvironmentLimits.of(request, cluster.get().ignoredFeatures())));
     listener.ended();
     History history = recording.history();
     return checked.map(results -> new RunRecord(history, results, cluster.get()));

@@ -47,7 +47,12 @@ class SimulatedComposeIT {
 
   @Test
   void theSimulatorGivesTheGuaranteesOfDocker() throws Exception {
-    assertThat(assertGuaranteesHold("simulated", "runs")).content().contains("kill");
+    Path history = assertGuaranteesHold("simulated", "runs");
+
+    assertThat(history).content().contains("kill");
+    assertThat(CommandLineFixture.run("analyze", "" + history.getParent()).out())
+        .containsIgnoringWhitespaces("images match their sources: Faultline did not build db;")
+        .contains("unchecked  file permissions");
   }
 
   @Test

@@ -53,6 +53,7 @@ public final class CampaignReports {
     notes.add(Map.entry("skipped", CampaignText.describeUnstartedRuns(campaign)));
     campaign.skipped().forEach(group -> notes.add(Map.entry("skipped", group)));
     notes.add(Map.entry("not shown", PropertyText.describeRare(campaign.properties())));
+    notes.add(Map.entry("unchecked", PropertyText.describeUnchecked(campaign.properties())));
     notes.add(Map.entry("replaced", CampaignText.describeReplacedRuns(campaign)));
     notes.add(Map.entry("assertions", CampaignText.describeUnreachedAssertions(campaign)));
     notes.add(

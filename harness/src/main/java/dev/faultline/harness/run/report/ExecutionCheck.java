@@ -35,13 +35,16 @@ import java.util.TreeSet;
  * @param failure why the run was aborted. The history lacks this if it could not be written, or had
  *     already ended
  * @param wasOverloaded whether the machine was overloaded
+ * @param unchecked the {@link EnvironmentLimits}, which no history shows
  */
-public record ExecutionCheck(Optional<Property> failure, boolean wasOverloaded) {
+public record ExecutionCheck(
+    Optional<Property> failure, boolean wasOverloaded, List<Property> unchecked) {
   /** The name of the result. */
   public static final String NAME = "execution";
 
   /** The check of a run about which only its history is known. */
-  public static final ExecutionCheck OF_HISTORY = new ExecutionCheck(Optional.empty(), false);
+  public static final ExecutionCheck OF_HISTORY =
+      new ExecutionCheck(Optional.empty(), false, List.of());
 
   /** On an overloaded machine, a fault counts only if the system served this recently. */
   private static final Duration RECENT_SERVICE_WINDOW = Duration.ofSeconds(5);
@@ -57,7 +60,8 @@ public record ExecutionCheck(Optional<Property> failure, boolean wasOverloaded) 
             .filter(property ->
                 property.name().equals(RunProperties.COMPLETION) && property.cause() != null)
             .findFirst(),
-        stored.harness().overloaded());
+        stored.harness().overloaded(),
+        stored.properties().stream().filter(EnvironmentLimits::includes).toList());
   }
 
   /**
@@ -71,6 +75,7 @@ public record ExecutionCheck(Optional<Property> failure, boolean wasOverloaded) 
     if (wasOverloaded && !results.getFirst().checker().equals(CommandsChecker.NAME)) {
       own.add(serviceDuringFaults(history));
     }
+    own.addAll(unchecked);
     boolean machineFailed =
         completion.cause() == Cause.MACHINE
             || (faults.phase(Phase.UNRECOVERED).isPresent()

@@ -109,7 +109,7 @@ class ReplicaObserverTest {
     servesReadsItself = true;
 
     assertThat(Property.allIn(run(STATUS, false)))
-        .filteredOn(each -> each.status() != Property.Status.HELD)
+        .filteredOn(each -> each.status() == Property.Status.VIOLATED)
         .extracting(Property::name)
         .containsExactly("replicas catch up");
   }

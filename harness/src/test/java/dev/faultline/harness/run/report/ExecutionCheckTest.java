@@ -51,7 +51,7 @@ class ExecutionCheckTest {
     CheckResult result =
         Property.withCause(new CheckOutcome(List.of(), "", "unclear").toResult("model", 0), cause);
     List<CheckResult> all =
-        new ExecutionCheck(Optional.empty(), isBusy)
+        new ExecutionCheck(Optional.empty(), isBusy, List.of())
             .complete(List.of(result), new HistoryBuilder().build());
     assertThat(RunProperties.of(all).isReplaceable()).isEqualTo(isReplaceable);
   }

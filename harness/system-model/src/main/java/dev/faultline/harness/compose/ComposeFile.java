@@ -201,7 +201,8 @@ public record ComposeFile(
               name,
               containers.getOrDefault(name, List.of()),
               ServiceReader.tcpPorts(config),
-              hasClients));
+              hasClients,
+              config.value("build").isPresent()));
       Map<String, Integer> ports = portsByName(hasClients ? settings : roleKeys(settings, name));
       for (Service declared : reader.read(name, config, dependencies.of(name, config), ports)) {
         Service service =

@@ -9,9 +9,14 @@ import java.util.List;
  * @param containers the names of its replicas
  * @param ports the TCP ports that its definition declares
  * @param hasClients whether the workload's clients connect to it
+ * @param hasBuild whether it has the key {@code build}
  */
 public record ServiceGroup(
-    String name, List<String> containers, List<Integer> ports, boolean hasClients) {
+    String name,
+    List<String> containers,
+    List<Integer> ports,
+    boolean hasClients,
+    boolean hasBuild) {
 
   /**
    * Returns the name by which faults target it, which gets the suffix {@code -service} if it would

@@ -62,9 +62,9 @@ public record ProgramOutput(Path directory) {
     rotate(fallbackAssertions());
   }
 
-  /** Renames {@code NAME.jsonl} to the first free {@code NAME-N.jsonl}, unless it is empty. */
+  /** Renames {@code NAME.jsonl} to the first free {@code NAME-N.jsonl}, if it exists. */
   public static void rotate(Path file) throws IOException {
-    if (Files.isRegularFile(file) && Files.size(file) > 0) {
+    if (Files.isRegularFile(file)) {
       String name = String.valueOf(file.getFileName());
       Path numbered = file;
       for (int n = 1; Files.exists(numbered, LinkOption.NOFOLLOW_LINKS); n++) {
