@@ -4,6 +4,7 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
@@ -50,8 +51,7 @@ public record CheckerSuite(
    */
   public List<CheckResult> check(Recording recording, ExecutionCheck execution) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
-    CheckResult main =
-        withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
+    CheckResult main = checkWorkload(recording, budget);
     boolean isInvalid = main.verdict() instanceof Verdict.Invalid;
     List<CheckResult> results =
         Stream.concat(
@@ -69,6 +69,17 @@ public record CheckerSuite(
             .toList();
     return execution.complete(
         withCauseBeforeRecovery(results, recording.history()), recording.history());
+  }
+
+  private CheckResult checkWorkload(Recording recording, Budget budget) {
+    StartupAnswers startup = StartupAnswers.in(recording.history());
+    if (startup.events().isEmpty()) {
+      return withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
+    }
+    Recording rest = new Recording(startup.asFailures(), recording.logDirectory());
+    return Property.add(
+        withSymptoms(workloadChecker.checkWithEvidence(rest, budget), rest),
+        List.of(startup.property()));
   }
 
   private static CheckResult withMaskedLines(CheckResult result) {
