@@ -148,7 +148,7 @@ class ArchitectureTest {
                   + "|BackgroundCommand|ProcessTree)"
                   + "|disk\\.SyncDetector"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
-                  + "|cli\\.PatchedJvmCommand|run\\.worker\\.WorkerProcess)")
+                  + "|cli\\.PatchedJvmCommand|run\\.(CleanupWatchdog|worker\\.WorkerProcess))")
           .forSubtype();
 
   @ArchTest

@@ -62,7 +62,7 @@ final class RunCommand extends FaultlineCommand {
   @Option(
       names = "--keep-data",
       description =
-          "Keep all of the nodes' data files. By default a VALID run keeps none, and other runs keep the most recent ones.")
+          "Keep all of the nodes' data files. By default a VALID run keeps none, and a simulated run only the most recent ones.")
   boolean keepData;
 
   @Mixin EventOptions events = new EventOptions();

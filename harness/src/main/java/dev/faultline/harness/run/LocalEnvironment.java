@@ -75,6 +75,7 @@ final class LocalEnvironment implements RunEnvironment {
   private final RunRequest request;
   private final RunDirectory directory;
   private final RunLedger ledger;
+  private final CleanupWatchdog watchdog;
   private boolean allowsUnplannedFaults;
   private final RandomGenerator random;
   private final GcPauses gc = new GcPauses();
@@ -95,6 +96,7 @@ final class LocalEnvironment implements RunEnvironment {
     this.request = request;
     this.directory = directory;
     this.ledger = RunFiles.openLedger(directory);
+    this.watchdog = new CleanupWatchdog();
     this.chaos = new ChaosSource(request.scenario(), directory, ledger);
     // Concurrent runs with the same seed need different ports.
     this.random = request.scenario().seed().fork("ports" + ledger.id()).random();
@@ -323,6 +325,7 @@ final class LocalEnvironment implements RunEnvironment {
     blocking.shutdown();
     gc.close();
     ledger.close();
+    watchdog.close();
   }
 
   private static SshSettings sshSettings(Scenario scenario) {

@@ -122,7 +122,7 @@ public final class Run {
       new MaskedEvidence(directory).finish();
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {
-        var unused = files.trimData(directory);
+        var unused = files.trimData(directory, /* isReproducible= */ false);
       }
       throw e;
     }

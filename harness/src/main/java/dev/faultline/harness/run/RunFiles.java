@@ -44,16 +44,7 @@ public record RunFiles(RunRequest request, RunListener listener) {
 
   void cleanUpAfterKilledRuns() throws EnvironmentException {
     try {
-      List<String> cleanedUp =
-          new OrphanSweeper(
-                  RunLedger.directory(),
-                  List.of(
-                      new ProcessSweeper(),
-                      new DiskSweeper(),
-                      new DockerSweeper(),
-                      new KeySweeper(RunFiles::withSystem),
-                      new FaultSweeper()))
-              .sweep();
+      List<String> cleanedUp = sweeper().sweep();
       if (!cleanedUp.isEmpty()) {
         listener.phase("cleaned up after a killed run: " + String.join(", ", cleanedUp));
       }
@@ -63,6 +54,17 @@ public record RunFiles(RunRequest request, RunListener listener) {
           "Remove the leftovers manually, or set FAULTLINE_STATE to another state directory.",
           e);
     }
+  }
+
+  static OrphanSweeper sweeper() {
+    return new OrphanSweeper(
+        RunLedger.directory(),
+        List.of(
+            new ProcessSweeper(),
+            new DiskSweeper(),
+            new DockerSweeper(),
+            new KeySweeper(RunFiles::withSystem),
+            new FaultSweeper()));
   }
 
   private static <T> T withSystem(
@@ -120,10 +122,15 @@ public record RunFiles(RunRequest request, RunListener listener) {
     return directory.path().resolve("tls");
   }
 
-  /** Trims the nodes' data to the default size limit. Returns empty if that fails. */
-  Optional<RetainedData> trimData(RunDirectory directory) {
+  /**
+   * Frees space in the nodes' data. Returns empty if that fails.
+   *
+   * @param isReproducible whether a replay brings the data back; only then are files deleted
+   */
+  Optional<RetainedData> trimData(RunDirectory directory, boolean isReproducible) {
     try {
-      return Optional.of(new NodeData(dataDirectory(directory)).trim());
+      long maxBytes = isReproducible ? NodeData.MAX_REPRODUCIBLE_BYTES : Long.MAX_VALUE;
+      return Optional.of(new NodeData(dataDirectory(directory), maxBytes).trim());
     } catch (IOException e) {
       listener.phase("could not trim the nodes' data, so all of it is kept: " + e.getMessage());
       return Optional.empty();
@@ -149,15 +156,14 @@ public record RunFiles(RunRequest request, RunListener listener) {
    */
   record NodeData(Path directory, long maxBytes) {
 
-    /** The default limit, which is many times what a node writes in a one-minute run. */
-    private static final long DEFAULT_MAX_BYTES = 8_000_000;
+    /**
+     * The limit for data that a replay brings back. It is many times what a node writes in a
+     * one-minute run.
+     */
+    private static final long MAX_REPRODUCIBLE_BYTES = 8_000_000;
 
     /** The minimum size of a file that is worth scanning for preallocated, unwritten blocks. */
     private static final long MIN_SPARSE_SCAN_BYTES = 1 << 16;
-
-    NodeData(Path directory) {
-      this(directory, DEFAULT_MAX_BYTES);
-    }
 
     /**
      * A file and the amount of data actually written to it.

@@ -54,6 +54,8 @@ final class RunStore {
     if (keepsTrimmedData || request.keepData()) {
       data.copyTo(directory, listener);
     }
+    boolean isReproducible =
+        request.simulator().isPresent() && run.cluster().nondeterminism().isEmpty();
     RunMetadata metadata =
         new RunMetadata(
             request.scenario(),
@@ -66,7 +68,7 @@ final class RunStore {
             elapsed,
             run.cluster().health(),
             request.reproduceCommands(),
-            keepsTrimmedData ? files.trimData(directory) : Optional.empty(),
+            keepsTrimmedData ? files.trimData(directory, isReproducible) : Optional.empty(),
             run.cluster().errorTable());
     ExitCode code =
         isInterrupted && !(verdict instanceof Verdict.Invalid)

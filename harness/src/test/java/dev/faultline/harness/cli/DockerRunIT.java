@@ -104,7 +104,7 @@ class DockerRunIT {
   @Test
   void theNextRunRemovesOnlyTheLeftoversOfAKilledRun() throws Exception {
     HarnessProcess killed = onDocker(LONG).awaitMidRun();
-    killed.endForcibly();
+    killed.endWithWatchdog();
     String id = killed.runId();
     EngineView engine = EngineView.connect();
     assertThat(engine.containers(id)).isNotEmpty();

@@ -233,7 +233,7 @@ class ExistingClusterIT {
     addHistoryAndLease();
     HarnessProcess killed = run("5m", "--workload=requests");
     await().atMost(PATIENCE).until(() -> leases().size() > 5 && keys().size() > 1);
-    killed.endForcibly();
+    killed.endWithWatchdog();
     HarnessProcess next = run("1s");
     assertThat(next.status()).as(next.said()).isZero();
     assertThat(next.err()).contains("keys under faultline/");

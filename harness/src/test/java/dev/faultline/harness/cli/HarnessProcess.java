@@ -166,6 +166,19 @@ final class HarnessProcess {
     }
   }
 
+  List<ProcessHandle> descendants() {
+    return process.descendants().toList();
+  }
+
+  /** Kills it, and its watchdog first, so that the cleanup is left to the next run. */
+  void endWithWatchdog() throws InterruptedException {
+    process
+        .children()
+        .filter(child -> child.info().commandLine().orElse("").contains("faultline-watchdog"))
+        .forEach(ProcessHandle::destroyForcibly);
+    endForcibly();
+  }
+
   void endForcibly() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

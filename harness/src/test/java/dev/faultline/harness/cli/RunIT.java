@@ -126,14 +126,14 @@ class RunIT {
     try {
       await().atMost(PATIENCE).until(() -> historySize() > 20_000);
       nodes = harness.descendants().toList();
-      assertThat(nodes).hasSize(3);
+      assertThat(nodes).as("the nodes and the watchdog").hasSize(4);
     } finally {
       harness.destroyForcibly().waitFor();
     }
     Ran next = runWith("--nodes", "1", "--duration", "2s", "--faults", "none");
     assertThat(next.status()).as(next.err()).isZero();
     await().atMost(PATIENCE).until(() -> nodes.stream().noneMatch(ProcessHandle::isAlive));
-    assertThat(ledgersOf(harness.pid())).isEmpty();
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(ledgersOf(harness.pid())).isEmpty());
 
     Ran analyzed = run("analyze", killedRun().toString());
     assertThat(analyzed.status()).as(analyzed.out() + analyzed.err()).isEqualTo(2);

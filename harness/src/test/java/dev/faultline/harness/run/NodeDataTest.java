@@ -54,7 +54,7 @@ class NodeDataTest {
 
   @Test
   void aRunWithoutDataKeepsNone() throws IOException {
-    assertThat(new NodeData(data.resolve("nowhere")).trim()).isEqualTo(new RetainedData(0, 0));
+    assertThat(new NodeData(data.resolve("nowhere"), 1).trim()).isEqualTo(new RetainedData(0, 0));
   }
 
   @Test
@@ -63,7 +63,7 @@ class NodeDataTest {
     Files.setPosixFilePermissions(closed, Set.of());
     try {
       assumeFalse(Files.isReadable(closed), "root may read it");
-      assertThatIOException().isThrownBy(() -> new NodeData(data).trim());
+      assertThatIOException().isThrownBy(() -> new NodeData(data, 1).trim());
     } finally {
       Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
     }

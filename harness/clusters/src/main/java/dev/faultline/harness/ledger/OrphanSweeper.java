@@ -1,6 +1,11 @@
 package dev.faultline.harness.ledger;
 
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -73,11 +78,31 @@ public final class OrphanSweeper {
         pending(Files.readAllLines(ledger)).stream()
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
-    if (lines.isEmpty()
-        || lines.stream().anyMatch(OrphanSweeper::isLivingOwner)
-        || RunLedger.isLocked(ledger)) {
+    if (lines.isEmpty() || lines.stream().anyMatch(OrphanSweeper::isLivingOwner)) {
       return;
     }
+    boolean isWritable = Files.isWritable(ledger);
+    try (FileChannel channel = FileChannel.open(ledger, isWritable ? WRITE : READ)) {
+      if (tryLock(channel, /* shared= */ !isWritable) && Files.exists(ledger)) {
+        removeResources(ledger, lines, removed, failures);
+      }
+    }
+  }
+
+  /** Returns false if the owner, in another pid namespace, or another sweeper holds the lock. */
+  private static boolean tryLock(FileChannel ledger, boolean shared) {
+    try {
+      return ledger.tryLock(0, Long.MAX_VALUE, shared) != null;
+    } catch (OverlappingFileLockException unused) {
+      return false;
+    } catch (IOException unused) {
+      return true; // The file system has no locks.
+    }
+  }
+
+  private void removeResources(
+      Path ledger, List<List<String>> lines, List<String> removed, List<IOException> failures)
+      throws IOException {
     Set<String> postponed = new LinkedHashSet<>();
     int failuresBefore = failures.size();
     for (List<String> line : lines) {

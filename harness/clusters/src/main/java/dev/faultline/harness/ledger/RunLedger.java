@@ -4,7 +4,6 @@ import dev.faultline.harness.FileTree;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,15 +87,6 @@ public final class RunLedger implements AutoCloseable {
   /** Returns whether a run in this JVM is using the ledger {@code file}. */
   static boolean isOpenInThisJvm(Path file) {
     return OPEN_LEDGERS.contains(file.toAbsolutePath());
-  }
-
-  /** Returns whether a run in another process holds the lock on the ledger {@code file}. */
-  static boolean isLocked(Path file) {
-    try (FileChannel channel = FileChannel.open(file)) {
-      return channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true) == null;
-    } catch (IOException | OverlappingFileLockException unused) {
-      return false;
-    }
   }
 
   /** Returns an id that is unique among concurrent runs. */

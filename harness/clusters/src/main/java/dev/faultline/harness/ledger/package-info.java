@@ -7,10 +7,11 @@
  *
  * <p><b>Design.</b> Each such resource is recorded in the run's {@linkplain
  * dev.faultline.harness.ledger.RunLedger ledger}, if possible before it is created. The ledger also
- * holds the harness's process id and start time. The next run's {@linkplain
- * dev.faultline.harness.ledger.OrphanSweeper sweeper} reads the ledgers whose owner is dead, and
- * passes each line to the {@linkplain dev.faultline.harness.ledger.OrphanSweeper.Sweeper} for its
- * kind. Nothing else is touched, so concurrent runs do not interfere.
+ * holds the harness's process id and start time. A watchdog, or else the next run, starts a
+ * {@linkplain dev.faultline.harness.ledger.OrphanSweeper sweeper}, which reads the ledgers whose
+ * owner is dead, and passes each line to the {@linkplain
+ * dev.faultline.harness.ledger.OrphanSweeper.Sweeper} for its kind. Nothing else is touched, so
+ * concurrent runs do not interfere.
  *
  * <p><b>Example.</b>
  *
