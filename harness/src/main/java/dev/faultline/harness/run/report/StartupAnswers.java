@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.report;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Multimap;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -10,6 +12,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.results.text.NumberText;
 import java.util.BitSet;
@@ -23,8 +26,8 @@ import java.util.stream.IntStream;
  *
  * <p>Many web servers and proxies answer every request with 404 until the application is up. A
  * history shows that if a write got this status too. An empty answer then counts only if its node
- * has served something since its last error, or if the cluster has recovered. Lost data is still
- * found, because it is still missing at that time.
+ * had no error or fault between the successes around it, or if the cluster has recovered. Lost data
+ * is still found, unless it is overwritten before then.
  *
  * @param events the indexes of the completions that do not count
  */
@@ -38,21 +41,30 @@ record StartupAnswers(History history, BitSet events) {
       return new StartupAnswers(history, events);
     }
     int end = FaultWindows.of(history).phase(Phase.FINAL).map(Phase::event).orElse(history.size());
-    Map<String, Integer> lastError = new HashMap<>();
+    Map<String, Integer> lastDisruption = new HashMap<>();
     Map<String, Integer> servingSince = new HashMap<>();
+    Multimap<String, Integer> emptySinceSuccess = ArrayListMultimap.create();
     for (int i = 0; i < end; i++) {
       String node = history.node(i);
-      if (node == null || history.process(i) < 0 || history.type(i) == EventType.INVOKE) {
-        continue;
-      }
       int invocation = history.counterpart(i);
-      if (mayBeNotFound(history, i)) {
+      List<String> disrupted = List.of();
+      if (history.process(i) < 0) {
+        disrupted = Members.texts(history.value(i), "targets");
+      } else if (node == null || history.type(i) == EventType.INVOKE) {
+        continue;
+      } else if (mayBeNotFound(history, i)) {
         events.set(i, invocation < servingSince.getOrDefault(node, Integer.MAX_VALUE));
+        emptySinceSuccess.put(node, i);
       } else if (history.type(i) != EventType.OK) {
-        lastError.put(node, i);
-        servingSince.remove(node);
-      } else if (invocation > lastError.getOrDefault(node, -1)) {
+        disrupted = List.of(node);
+      } else if (invocation > lastDisruption.getOrDefault(node, -1)) {
         servingSince.putIfAbsent(node, i);
+        emptySinceSuccess.removeAll(node);
+      }
+      for (String each : disrupted) {
+        lastDisruption.put(each, i);
+        servingSince.remove(each);
+        emptySinceSuccess.removeAll(each).forEach(events::set); // A fast restart is noticed late.
       }
     }
     return new StartupAnswers(history, events);

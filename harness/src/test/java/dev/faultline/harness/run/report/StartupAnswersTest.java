@@ -28,6 +28,8 @@ class StartupAnswersTest {
         "n1 add !http-404; n1 read [] ?; n1 read 0 ?; n1 txn [[1,2,[]]] ?; n1 txn [[1,2,[3]]]",
         "n1 order !http-404; n1 expect null ?; n1 expect 0; n1 expect null",
         "n1 order !http-404; n1 order null",
+        "n1 write 1; n1 read null; n1 write 2; n1 read null ?; n1 write !http-404",
+        "n2 write !http-404; n1 write 1; nemesis stop {\"targets\":[\"n1\"]}; n1 read null ?",
         "n1 write !http-404; n1 read null ?; nemesis phase {\"phase\":\"final\"}; n1 read null"
       })
   void anEmptyAnswerCountsOnceItsNodeServes(String script) {
