@@ -3,6 +3,7 @@ package dev.faultline.lab;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.simulation.programs.SingleProgram;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
@@ -238,7 +239,7 @@ public final class ConformanceBenchmark extends LabCommand {
     Launch launch = new Launch(List.of(arguments).subList(1, arguments.length), Map.of());
     Path data = Files.createDirectory(log.resolveSibling("data"));
     System.exit(
-        new SingleProgram("n1", launch, List.of(), data, log)
+        new SingleProgram("n1", launch, List.of(), ScratchPaths.unchanged(data), data, log)
             .run(Duration.ofDays(1), unused -> {}, unused -> {})
             .orElse(1));
   }

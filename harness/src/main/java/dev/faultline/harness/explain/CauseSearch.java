@@ -3,7 +3,6 @@ package dev.faultline.harness.explain;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
-import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.system.NodeWatch;
@@ -82,7 +81,6 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   private final Map<Key, Trial> trials = new LinkedHashMap<>();
   private final Map<Key, Result> results = new LinkedHashMap<>();
   private final Set<Key> inconclusive = new LinkedHashSet<>();
-  private boolean variesScratchDirectory;
 
   // The longest prefix that is known to lack the damage, and the shortest that has it.
   private int intact = -1;
@@ -102,7 +100,6 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
     this.logs = logs;
     this.progress = progress;
     this.damaged = faults.size();
-    this.variesScratchDirectory = replay.platform() == Platform.LINUX_SIMULATOR;
   }
 
   @Override
@@ -116,22 +113,12 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
    */
   @Override
   public List<Trial> forecast(int count) {
-    return !variesScratchDirectory && replay.platform() == Platform.LINUX_SIMULATOR
-        ? List.of()
-        : upcoming().stream().limit((count + 1) / 2).map(this::trial).toList();
+    return upcoming().stream().limit((count + 1) / 2).map(this::trial).toList();
   }
 
   @Override
   public int remainingRuns() {
     return 2 * ENOUGH_FAILURES;
-  }
-
-  @Override
-  public int scratchSlot(Trial trial, int number) {
-    // Runs that can overlap rarely share a slot, and then take turns.
-    return variesScratchDirectory
-        ? 1 + (trial.size % Branches.MAX_RUNS) * MAX_PAIRS + trial.branch
-        : 0;
   }
 
   /** Returns the next run, and those that most likely follow it. */
@@ -260,11 +247,6 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
     boolean isFaithful =
         clientEventTimes(outcome.history(), sharedNanos)
             .equals(clientEventTimes(replay.history(), sharedNanos));
-    if (!isFaithful && variesScratchDirectory) {
-      variesScratchDirectory =
-          false; // The programs may depend on its path, so repeat this trial in the original one.
-      return;
-    }
     Optional<Damage> found = damage.in(outcome);
     if (!isFaithful || (found.isEmpty() && !damage.isCheckedBy(outcome))) {
       inconclusive.add(key);

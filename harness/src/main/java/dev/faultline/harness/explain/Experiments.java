@@ -1,7 +1,6 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.Verdict;
-import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.shrink.FindingMatcher;
@@ -72,8 +71,6 @@ final class Experiments implements Experiment<Branches> {
   /** All variations, in the order in which they were created. */
   private final List<Branches> variations = new ArrayList<>();
 
-  private final boolean variesScratchDirectory;
-  private boolean dependsOnScratchDirectory;
   private int bisections;
   private int runs;
 
@@ -83,10 +80,7 @@ final class Experiments implements Experiment<Branches> {
       FindingMatcher matcher,
       List<SuspectedFault> suspects,
       LogAnalysis logs,
-      boolean mayVaryScratchDirectory,
       IntConsumer progress) {
-    this.variesScratchDirectory =
-        mayVaryScratchDirectory && replay.platform() == Platform.LINUX_SIMULATOR;
     this.replay = replay;
     this.matcher = matcher;
     this.logs = logs;
@@ -122,22 +116,7 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public Optional<Branches> next() {
-    return dependsOnScratchDirectory ? Optional.empty() : nextAfter(List.of());
-  }
-
-  /**
-   * Returns whether the experiments ended because a control did not repeat the run up to its
-   * branch. Their results are then void.
-   */
-  boolean dependsOnScratchDirectory() {
-    return dependsOnScratchDirectory;
-  }
-
-  @Override
-  public int scratchSlot(Branches variation, int number) {
-    return variesScratchDirectory
-        ? 1 + variations.indexOf(variation) * Branches.MAX_RUNS + number
-        : 0;
+    return nextAfter(List.of());
   }
 
   @Override
@@ -148,8 +127,7 @@ final class Experiments implements Experiment<Branches> {
   @Override
   public List<Branches> forecast(int count) {
     List<Branches> planned = new ArrayList<>();
-    boolean canOverlap = variesScratchDirectory || replay.platform() != Platform.LINUX_SIMULATOR;
-    for (int i = 0; i < count && canOverlap; i++) {
+    for (int i = 0; i < count; i++) {
       nextAfter(planned).ifPresent(planned::add);
     }
     return planned;
@@ -183,12 +161,6 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public void record(Branches variation, RunOutcome outcome) throws IOException {
-    if (variesScratchDirectory
-        && !variation.removesFault()
-        && replay.differsBefore(variation.branchNanos(), outcome.history())) {
-      dependsOnScratchDirectory = true;
-      return;
-    }
     boolean hasFailed = matcher.hasSymptom(outcome.results());
     if (!hasFailed
         && outcome.results().stream()

@@ -426,24 +426,11 @@ public final class Explainer {
 
     Experiments experiments =
         new Experiments(
-            trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, true, this::reportRuns);
+            trimmed, matcher, SuspectedFault.allIn(trimmed, trace), logs, this::reportRuns);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
     execute(experiments, experiments::runs);
-    if (experiments.dependsOnScratchDirectory()) {
-      progress.accept("the run depends on the path of its data; starting again, one run at a time");
-      logs.clearRuns();
-      experiments =
-          new Experiments(
-              trimmed,
-              matcher,
-              SuspectedFault.allIn(trimmed, trace),
-              logs,
-              false,
-              this::reportRuns);
-      execute(experiments, experiments::runs);
-    }
     return experiments;
   }
 

@@ -112,15 +112,6 @@ final class LogAnalysis {
             .toList();
   }
 
-  /** Forgets the logs of all variations. */
-  void clearRuns() {
-    for (Sample sample : List.of(failing, passingBranches, passingWithoutFault)) {
-      sample.lines.clear();
-      sample.runs = 0;
-    }
-    failing.add(lines);
-  }
-
   /** Adds the logs of a variation of the run. */
   void addRun(Path directory, boolean hasFailed, boolean lacksFault) throws IOException {
     (hasFailed ? failing : lacksFault ? passingWithoutFault : passingBranches)

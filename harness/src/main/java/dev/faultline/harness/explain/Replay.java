@@ -128,13 +128,4 @@ record Replay(
     return offsetNanos
         + FaultWindows.of(violation.history()).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
   }
-
-  /**
-   * Returns whether {@code other} departs from this run before the simulator's time {@code nanos}.
-   */
-  boolean differsBefore(long nanos, History other) {
-    return Divergence.of(history, other)
-        .filter(first -> offsetNanos + first.timeNanos() < nanos)
-        .isPresent();
-  }
 }

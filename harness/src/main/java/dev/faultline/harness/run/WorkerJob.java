@@ -5,7 +5,6 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.plan.PlanJson;
@@ -33,7 +32,6 @@ record WorkerJob(
     String runsDirectory,
     List<String> reproduceCommands,
     boolean keepData,
-    int scratchSlot,
     boolean recordsCoverage,
     @Nullable FaultSuppressor suppressor,
     @Nullable String logs) {
@@ -54,7 +52,6 @@ record WorkerJob(
         request.runsDirectory().toString(),
         request.reproduceCommands(),
         request.keepData(),
-        request.simulator().map(Simulator::scratchSlot).orElse(0),
         request.watch() instanceof FunctionCoverage,
         request.watch() instanceof FaultSuppressor watch ? watch : null,
         logs.map(Path::toString).orElse(null));
@@ -72,7 +69,6 @@ record WorkerJob(
         .request()
         .with(new PlanJson().read(plan, "plan"))
         .keepingData(keepData)
-        .withScratchSlot(scratchSlot)
         .with(suppressor == null ? NodeWatch.NONE : suppressor);
   }
 }

@@ -30,15 +30,6 @@ public interface Experiment<V extends Variation> {
   }
 
   /**
-   * Returns the {@linkplain dev.faultline.harness.simulation.Simulator#withScratchSlot scratch
-   * slot} of a run that is not stored. Runs of Linux programs with the same seed and slot take
-   * turns.
-   */
-  default int scratchSlot(V variation, int number) {
-    return 0;
-  }
-
-  /**
    * Returns whether an INVALID run may be {@linkplain ExperimentRunner#store stored} later. If so,
    * the experiment must either store its outcome or {@linkplain RunOutcome#discard discard} it.
    *

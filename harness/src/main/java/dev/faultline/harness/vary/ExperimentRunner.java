@@ -73,7 +73,6 @@ public final class ExperimentRunner {
         new PendingRun(
             candidate,
             NodeWatch.NONE,
-            0,
             runsDirectory,
             outcome -> outcome.verdict() instanceof Verdict.Invalid,
             workers,
@@ -147,7 +146,6 @@ public final class ExperimentRunner {
             new PendingRun(
                 key.candidate,
                 variation.watch(),
-                experiment.scratchSlot(variation, number),
                 runsDirectory,
                 outcome ->
                     outcome.verdict() instanceof Verdict.Invalid

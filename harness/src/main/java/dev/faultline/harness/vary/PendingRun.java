@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class PendingRun implements Closeable {
   private final Candidate candidate;
   private final NodeWatch watch;
-  private final int scratchSlot;
   private final Optional<Path> out;
   private final Predicate<RunOutcome> shouldRetain;
   private final Workers workers;
@@ -50,7 +49,6 @@ final class PendingRun implements Closeable {
   PendingRun(
       Candidate candidate,
       NodeWatch watch,
-      int scratchSlot,
       Optional<Path> out,
       Predicate<RunOutcome> shouldRetain,
       Workers workers,
@@ -58,7 +56,7 @@ final class PendingRun implements Closeable {
       throws IOException {
     this.candidate = candidate;
     this.watch = watch;
-    this.scratchSlot = scratchSlot;
+
     this.out = out;
     this.shouldRetain = shouldRetain;
     this.workers = workers;
@@ -135,10 +133,7 @@ final class PendingRun implements Closeable {
             request.simulatesPrograms() && out.isPresent()
                 ? SimulationTask.storedIf(
                     request, run -> !run.foundNothing() && shouldRetain.test(outcome(run)))
-                : new SimulationTask(
-                    request.with(watch).withScratchSlot(scratchSlot),
-                    Optional.empty(),
-                    Optional.of(logs)),
+                : new SimulationTask(request.with(watch), Optional.empty(), Optional.of(logs)),
             cancellation);
     directory = result.directory();
     if (result instanceof SimulationResult.Failed failed) {

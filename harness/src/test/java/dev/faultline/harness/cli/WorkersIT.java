@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,15 +61,7 @@ class WorkersIT {
       Path data =
           await()
               .atMost(TIMEOUT)
-              .until(
-                  () ->
-                      hunt.descendants()
-                          .flatMap(node -> node.info().commandLine().stream())
-                          .flatMap(line ->
-                              Pattern.compile("/\\S*/faultline-0\\d+").matcher(line).results())
-                          .map(match -> Path.of(match.group()))
-                          .findFirst(),
-                  Optional::isPresent)
+              .until(() -> lockedScratchFolder(hunt), Optional::isPresent)
               .orElseThrow();
       assertThat(data).exists();
 
@@ -80,6 +71,19 @@ class WorkersIT {
     } finally {
       hunt.destroyForcibly();
     }
+  }
+
+  /** Returns the scratch folder whose lock {@code jvm} holds, once a node has data in it. */
+  private static Optional<Path> lockedScratchFolder(Process jvm) throws IOException {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + jvm.pid() + "/fd"))) {
+      for (Path descriptor : descriptors.toList()) {
+        Path file = Path.of(descriptor.toFile().getCanonicalPath());
+        if (file.endsWith("lock") && Files.exists(file.resolveSibling("run/n1/member"))) {
+          return Optional.of(file.resolveSibling(""));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Process startEndlessHunt(String system) throws IOException {

@@ -1,7 +1,6 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.Narrator;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -44,28 +42,6 @@ public interface Simulator {
 
   /** Returns whether runs require a JVM with patched JDK classes, and this JVM is not one. */
   boolean needsPatchedJvm();
-
-  /**
-   * Identifies the host directory that a run with {@code seed} needs; empty if any will do. A run
-   * that finds it in use takes another, whose path can change the history.
-   */
-  default OptionalInt scratchFolderNumber(Seed seed) {
-    return OptionalInt.empty();
-  }
-
-  /**
-   * Returns a simulator that uses another of each seed's host directories, so that runs with one
-   * seed can execute at once. Their paths differ only in a few digits. Since even that can change a
-   * history, stored runs always use slot 0.
-   */
-  default Simulator withScratchSlot(int slot) {
-    return this;
-  }
-
-  /** Returns the slot that {@link #withScratchSlot} has set. */
-  default int scratchSlot() {
-    return 0;
-  }
 
   /** Returns the wall-clock time at which every run starts. */
   Instant epoch();

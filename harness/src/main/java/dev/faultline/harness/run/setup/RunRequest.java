@@ -169,11 +169,6 @@ public record RunRequest(
     return with(simulator, plan, keep, watch);
   }
 
-  /** Returns a copy that uses {@link Simulator#withScratchSlot}. */
-  public RunRequest withScratchSlot(int slot) {
-    return with(simulator.map(each -> each.withScratchSlot(slot)), plan, keepData, watch);
-  }
-
   private RunRequest with(
       Optional<Simulator> otherSimulator, FaultPlan otherPlan, boolean keep, NodeWatch otherWatch) {
     return new RunRequest(

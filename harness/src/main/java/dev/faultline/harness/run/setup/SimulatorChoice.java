@@ -152,7 +152,7 @@ final class SimulatorChoice {
     if (!imageNames.isEmpty()) {
       description += "; images: " + String.join(", ", imageNames);
     }
-    return new LinuxSimulator(system, options, images, clients, javaNodes, description, 0);
+    return new LinuxSimulator(system, options, images, clients, javaNodes, description);
   }
 
   private static void requireContainers(ImageReference image, SystemOptions options) {

@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +64,7 @@ public final class WorkerPool implements Closeable {
     }
   }
 
-  /** Blocks until {@code request} may execute. Requests are admitted in order where possible. */
+  /** Blocks until {@code request} may execute. Requests are admitted in order. */
   public Lease acquire(RunRequest request) {
     Lease lease = new Lease(request);
     synchronized (this) {
@@ -78,7 +77,7 @@ public final class WorkerPool implements Closeable {
 
   private void admitWaiting() {
     for (Lease lease : List.copyOf(waiting)) {
-      if (active.size() < size && active.stream().noneMatch(lease::conflictsWith)) {
+      if (active.size() < size) {
         // In a patched JVM, the coordinator's threads must rest during a simulation, because they
         // share the JDK's locks with simulated threads.
         lease.isLocal =
@@ -119,7 +118,6 @@ public final class WorkerPool implements Closeable {
   public final class Lease implements AutoCloseable {
     private final String system;
     private final boolean needsPatch;
-    private final OptionalInt scratchFolder;
     private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
     private boolean isLocal;
     private @Nullable Worker worker;
@@ -127,12 +125,6 @@ public final class WorkerPool implements Closeable {
     private Lease(RunRequest request) {
       system = request.scenario().cluster().system();
       needsPatch = request.needsPatchedJvm();
-      scratchFolder =
-          request.simulator().orElseThrow().scratchFolderNumber(request.scenario().seed());
-    }
-
-    private boolean conflictsWith(Lease other) {
-      return scratchFolder.isPresent() && scratchFolder.equals(other.scratchFolder);
     }
 
     /** Returns whether the run is to execute in this JVM. */

@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.kernel.DescriptorOwner;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
@@ -133,6 +134,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     // Properties that vary with the user or the launcher would make runs differ.
     if (disk != null) {
       properties.keySet().removeIf(key -> key.toString().startsWith("faultline."));
+      properties.setProperty("sun.java.command", command.mainClass());
       properties.setProperty("user.name", "faultline");
       properties.setProperty("user.home", this.writableDirectory.toString());
     }
@@ -395,6 +397,15 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   }
 
   @Override
+  public String visiblePath(String real) {
+    return disk != null && disk.isInModel()
+        ? real
+        : new ScratchPaths(
+                realWritableDirectory.resolveSibling(""), writableDirectory.resolveSibling(""))
+            .toVisible(real);
+  }
+
+  @Override
   public void onFileLock(FileChannel file) {
     lockedChannels.removeIf(channel -> !channel.isOpen());
     lockedChannels.add(file);
@@ -446,7 +457,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
       throws IOException {
     Path parent = path.getParent();
     if (followsFinalLink && Files.exists(path)) {
-      return path.toRealPath();
+      return FileHooks.realPathOnHost(path);
     }
     if (parent == null) {
       return path;

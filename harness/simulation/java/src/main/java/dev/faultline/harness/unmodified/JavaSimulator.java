@@ -49,8 +49,18 @@ record JavaSimulator(SystemDescription system, SystemOptions options) implements
     JavaClientHost host = JavaClientHost.create(system, context);
     ProgramCluster cluster =
         new ProgramCluster(
-            system, options, ImageResolver.NONE, platform(), context, host, ScratchFolder.open());
-    cluster.prepare(nodes, new Machines(host), "nodes run as Java programs inside Faultline's JVM");
+            system,
+            options,
+            ImageResolver.NONE,
+            platform(),
+            context,
+            host,
+            ScratchFolder.open(context.seed()));
+    cluster.prepare(
+        nodes,
+        system.layoutOf(nodes).nodes(),
+        new Machines(host),
+        "nodes run as Java programs inside Faultline's JVM");
     return cluster;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -241,7 +242,7 @@ class IsolationIT {
   void aSeedDeterminesTimeRandomnessAndScheduling() throws Exception {
     List<String> first = printed(Race.class, "first", 1);
     List<String> twice;
-    try (var _ = ScratchFolder.open()) { // As another simulation has one.
+    try (var _ = ScratchFolder.open(new Seed(1))) { // As another simulation has one.
       twice =
           SimulatedProgram.runTwice(
               Race.class, 1, Files.createDirectory(directory.resolve("twice")));

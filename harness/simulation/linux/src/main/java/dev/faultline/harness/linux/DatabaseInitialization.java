@@ -9,6 +9,7 @@ import dev.faultline.harness.simulation.kernel.Host;
 import dev.faultline.harness.simulation.kernel.NameServer;
 import dev.faultline.harness.simulation.programs.IsolatedSimulation;
 import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.simulation.programs.SparseCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +73,8 @@ final class DatabaseInitialization {
     }
     simulation.network().setDestinationListener(address -> isOver |= !isOwn(address));
     try (var machines =
-        new LinuxPrograms.LinuxMachines(simulation.context(), simulation.network())) {
+        new LinuxPrograms.LinuxMachines(
+            simulation.context(), simulation.network(), ScratchPaths.unchanged(work))) {
       LinuxMachine machine =
           machines.initializationMachine(
               new NodeMachine.Setup(

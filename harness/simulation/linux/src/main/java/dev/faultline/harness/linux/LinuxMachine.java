@@ -120,6 +120,9 @@ final class LinuxMachine implements NodeMachine {
             context.disks().tracksWrites()
                 || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0,
             setup.triggerPowerFailure());
+    if (program instanceof HostProgram host) {
+      disk.setMounts(List.of(), host.view().scratch()::toHost);
+    }
     disk.attach(setup.node(), context, context.scheduler()::nowNanos);
   }
 

@@ -13,6 +13,7 @@ import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,8 +56,8 @@ public final class LinuxPrograms implements NodePrograms {
   }
 
   @Override
-  public Machines begin(SimulationContext context, LoopbackNetwork network) {
-    return new LinuxMachines(context, network);
+  public Machines begin(SimulationContext context, LoopbackNetwork network, ScratchPaths scratch) {
+    return new LinuxMachines(context, network, scratch);
   }
 
   /** The machines of one cluster, which share a {@link SimulatedKernel}. */
@@ -64,6 +65,7 @@ public final class LinuxPrograms implements NodePrograms {
 
     private final SimulationContext context;
     private final LoopbackNetwork network;
+    private final ScratchPaths scratch;
     private @Nullable SimulatedKernel simulation;
     private @Nullable DirectoryAliases aliases;
     private boolean keepsRealPaths;
@@ -78,7 +80,8 @@ public final class LinuxPrograms implements NodePrograms {
 
     private final List<String> nodeNamesBySlot = new ArrayList<>();
 
-    LinuxMachines(SimulationContext context, LoopbackNetwork network) {
+    LinuxMachines(SimulationContext context, LoopbackNetwork network, ScratchPaths scratch) {
+      this.scratch = scratch;
       this.context = context;
       this.network = network;
     }
@@ -143,7 +146,9 @@ public final class LinuxPrograms implements NodePrograms {
         }
       }
       if (aliases == null) {
-        aliases = new DirectoryAliases(setup.dataDirectory().toRealPath().resolveSibling("host.d"));
+        aliases =
+            new DirectoryAliases(
+                setup.dataDirectory().toRealPath().resolveSibling("host.d"), scratch);
       }
       FileSystemView view =
           new FileSystemView(
@@ -152,6 +157,7 @@ public final class LinuxPrograms implements NodePrograms {
               List.of(setup.dataDirectory(), setup.output()),
               inputs,
               aliases);
+      aliases.addLog(setup.log());
       if (!keepsRealPaths) {
         PortableInvocation.addAliases(program, context.inputDirectories(), view);
       }

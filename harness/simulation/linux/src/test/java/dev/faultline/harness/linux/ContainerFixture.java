@@ -22,6 +22,7 @@ import dev.faultline.harness.simulation.programs.ContainerCommand;
 import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeWatch;
@@ -74,7 +75,8 @@ final class ContainerFixture implements AutoCloseable {
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), SimulatorFaultRates.CALM);
     network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
-    machines = new LinuxPrograms().begin(context, network);
+    machines =
+        new LinuxPrograms().begin(context, network, ScratchPaths.unchanged(context.logDirectory()));
   }
 
   /** Copies programs of the host to {@code /bin} below {@code root}, with their libraries. */

@@ -87,7 +87,7 @@ final class InitialData {
     Path logs = Files.createDirectory(scratch.path().resolve("logs"));
     Path log = Files.createFile(logs.resolve("init.log"));
     OptionalInt exit =
-        new SingleProgram(node, launch, inputs, data, log)
+        new SingleProgram(node, launch, inputs, scratch.forLinux(), data, log)
             .run(TIMEOUT, nondeterminism::add, hostFiles::add);
     if (exit.isEmpty()) {
       throw failure(node, "did not finish within " + TIMEOUT.toMinutes() + " minutes", log);

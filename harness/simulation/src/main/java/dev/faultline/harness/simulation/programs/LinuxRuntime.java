@@ -31,7 +31,7 @@ final class LinuxRuntime implements Closeable {
 
   private final SimulationContext context;
   private final LoopbackNetwork network;
-  private final Path scratchDirectory;
+  private final ScratchFolder scratch;
 
   /** The machines of Linux nodes and of test commands, or null until one is needed. */
   private NodePrograms.@Nullable Machines machines;
@@ -42,15 +42,15 @@ final class LinuxRuntime implements Closeable {
   /** The number of test commands and setup commands that have been started. */
   private int commandsStarted;
 
-  LinuxRuntime(SimulationContext context, LoopbackNetwork network, Path scratchDirectory) {
+  LinuxRuntime(SimulationContext context, LoopbackNetwork network, ScratchFolder scratch) {
     this.context = context;
     this.network = network;
-    this.scratchDirectory = scratchDirectory;
+    this.scratch = scratch;
   }
 
   NodePrograms.Machines machines() throws EnvironmentException {
     if (machines == null) {
-      machines = NodePrograms.require().begin(context, network);
+      machines = NodePrograms.require().begin(context, network, scratch.forLinux());
     }
     return machines;
   }
@@ -63,14 +63,12 @@ final class LinuxRuntime implements Closeable {
         new SimulatedClock(
             SimulatorFaultRates.CALM,
             context.seed().fork("clock of " + CommandFiles.NAME).random()),
-        Files.createDirectory(scratchDirectory.toRealPath().resolve(CommandFiles.NAME)),
+        Files.createDirectory(scratch.path().resolve(CommandFiles.NAME)),
         () -> ++commandsStarted);
   }
 
   ClientLauncher createClientLauncher() throws EnvironmentException, IOException {
-    clientLauncher =
-        new SimulatedClientLauncher(
-            machines(), context, scratchDirectory.toRealPath().resolve("client.program"));
+    clientLauncher = new SimulatedClientLauncher(machines(), context, scratch);
     return clientLauncher;
   }
 
@@ -79,10 +77,12 @@ final class LinuxRuntime implements Closeable {
     try {
       if (setup == null) {
         setup =
-            new SimulatedSetup(
-                machines(), context, scratchDirectory.toRealPath().resolve(SimulatedSetup.NAME));
+            new SimulatedSetup(machines(), context, scratch.path().resolve(SimulatedSetup.NAME));
       }
-      return setup.run(argv, directory, timeout, ++commandsStarted);
+      // The command may name the files of a Java node.
+      ScratchPaths fromJava = new ScratchPaths(ScratchFolder.JAVA_PATH, scratch.path());
+      return setup.run(
+          argv.stream().map(fromJava::toVisible).toList(), directory, timeout, ++commandsStarted);
     } catch (EnvironmentException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }

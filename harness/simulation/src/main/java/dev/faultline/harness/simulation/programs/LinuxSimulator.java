@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -32,8 +31,7 @@ public record LinuxSimulator(
     ImageResolver images,
     ClientHost.Provider clients,
     List<String> javaNodes,
-    String selectionNote,
-    int scratchSlot)
+    String selectionNote)
     implements Simulator {
 
   @Override
@@ -44,16 +42,6 @@ public record LinuxSimulator(
   @Override
   public boolean needsPatchedJvm() {
     return clients.needsPatchedJvm();
-  }
-
-  @Override
-  public OptionalInt scratchFolderNumber(Seed seed) {
-    return OptionalInt.of(ScratchFolder.numberOf(seed, scratchSlot));
-  }
-
-  @Override
-  public Simulator withScratchSlot(int slot) {
-    return new LinuxSimulator(system, options, images, clients, javaNodes, selectionNote, slot);
   }
 
   @Override
@@ -70,6 +58,7 @@ public record LinuxSimulator(
             system, options, images, platform(), context, host, openScratchFolder(context.seed()));
     cluster.prepare(
         nodes,
+        javaNodes,
         setup ->
             javaNodes.contains(setup.node())
                 ? host.javaMachine(setup)
@@ -92,7 +81,7 @@ public record LinuxSimulator(
         system.exampleLayout().nodes().stream()
             .anyMatch(node -> system.simulatedImageOf(node, options).isPresent());
     return hasImages
-        ? ScratchFolder.open(NodePrograms.require().containerScratchParent(), seed, scratchSlot)
-        : ScratchFolder.open(seed, scratchSlot);
+        ? ScratchFolder.open(NodePrograms.require().containerScratchParent(), seed)
+        : ScratchFolder.open(seed);
   }
 }

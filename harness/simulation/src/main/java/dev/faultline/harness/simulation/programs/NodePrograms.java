@@ -88,8 +88,10 @@ public interface NodePrograms {
    * @param context the event loop that runs all threads of all nodes, and the seed from which
    *     random generators are forked
    * @param network the network that the nodes share with each other and with clients
+   * @param scratch where the programs see the directory that has their files
    */
-  Machines begin(SimulationContext context, LoopbackNetwork network) throws EnvironmentException;
+  Machines begin(SimulationContext context, LoopbackNetwork network, ScratchPaths scratch)
+      throws EnvironmentException;
 
   /** Creates the machines of one cluster. */
   interface Machines extends AutoCloseable {

@@ -36,7 +36,11 @@ final class NodeProvisioner {
   private final SystemOptions options;
   private final ImageResolver images;
   private final SimulationContext context;
-  private final Path scratchDirectory;
+  private final ScratchFolder scratch;
+
+  /** How the programs in this JVM see the scratch folder, by name. */
+  private final Map<String, ScratchPaths> javaPaths = new LinkedHashMap<>();
+
   private final Map<String, Path> assertionFiles = new LinkedHashMap<>();
   private @Nullable Upgrade upgrade;
 
@@ -45,29 +49,49 @@ final class NodeProvisioner {
       SystemOptions options,
       ImageResolver images,
       SimulationContext context,
-      Path scratchDirectory) {
+      ScratchFolder scratch) {
     this.system = system;
     this.options = options;
     this.images = images;
     this.context = context;
-    this.scratchDirectory = scratchDirectory;
+    this.scratch = scratch;
+  }
+
+  /** Declares that {@code nodes} and the clients run in this JVM, and not as Linux programs. */
+  void runInThisJvm(List<String> nodes) throws IOException {
+    ScratchPaths paths = scratch.forJava();
+    nodes.forEach(node -> javaPaths.put(node, paths));
+    javaPaths.put(ClientHost.NAME, paths);
+  }
+
+  /** Returns the path at which {@code program} sees a file of the scratch folder. */
+  Path seenBy(String program, Path file) {
+    return javaPaths.getOrDefault(program, scratch.forLinux()).toVisible(file);
+  }
+
+  /** Returns a path of a file in the scratch folder that {@code program}'s machine can open. */
+  Path forMachine(String program, Path file) {
+    return javaPaths.containsKey(program) ? seenBy(program, file) : file;
+  }
+
+  /** Returns a program's data directory on the host. */
+  Path dataDirectory(String program) {
+    return scratch.path().resolve(program);
   }
 
   /** Writes a node's certificate and configuration files, and returns its addresses. */
   NodeAddresses provision(String name, AddressPlan plan) throws IOException {
-    NodeAddresses node = withCertificate(addresses(name, plan, scratchDirectory.resolve(name)));
+    NodeAddresses node = withCertificate(addresses(name, plan, seenBy(name, dataDirectory(name))));
     writeConfigurationFiles(node);
     Files.createDirectories(context.logDirectory().resolve(name));
     return node;
   }
 
   void writeConfigurationFiles(NodeAddresses node) throws IOException {
-    if (runsInContainer(node.node())) {
-      Files.createDirectories(
-          Path.of(node.dataDirectory())); // As in Docker, the image has the files.
-    } else {
-      NodeProvisioning.writeFiles(system, node, options);
-    }
+    // As in Docker, an image has its own files.
+    NodeProvisioning.writeFiles(
+        runsInContainer(node.node()) ? Map.of() : system.files(node, options),
+        dataDirectory(node.node()));
   }
 
   boolean runsInContainer(String node) {
@@ -105,7 +129,7 @@ final class NodeProvisioner {
               node.node(),
               new Launch(command, nodeLaunch.environment()),
               context.inputDirectories())
-          .copyTo(scratchDirectory.resolve(node.node()), context.events());
+          .copyTo(dataDirectory(name), context.events());
     }
   }
 
@@ -116,7 +140,7 @@ final class NodeProvisioner {
     }
     Path directory = outputDirectory(node.node()).resolve(RoleContainers.TLS_DIRECTORY);
     context.certificates().get().writeNode(directory, node);
-    return node.withTls(TlsFiles.in(directory.toString()));
+    return node.withTls(TlsFiles.in(seenBy(node.node(), directory).toString()));
   }
 
   /** Sets the version that upgraded nodes will run. */
@@ -162,7 +186,7 @@ final class NodeProvisioner {
     Path directory = outputDirectory(program);
     Files.createDirectories(directory);
     assertionFiles.put(program, new ProgramOutput(directory).assertions());
-    return ProgramOutput.nodeEnvironment(directory.toString());
+    return ProgramOutput.nodeEnvironment(seenBy(program, directory).toString());
   }
 
   Path logFile(String node) {
@@ -170,7 +194,7 @@ final class NodeProvisioner {
   }
 
   Path outputDirectory(String program) {
-    return scratchDirectory.resolve(program + OUTPUT_SUFFIX);
+    return scratch.path().resolve(program + OUTPUT_SUFFIX);
   }
 
   /** Returns the assertion file of each program that has an output directory. */

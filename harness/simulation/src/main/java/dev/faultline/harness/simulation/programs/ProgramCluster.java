@@ -132,8 +132,8 @@ public final class ProgramCluster extends VirtualCluster {
     this.clientHost = clientHost;
     this.scratch = scratch;
     this.faultRates = simulation.faultRates().withDriftOnly();
-    this.provisioner = new NodeProvisioner(system, options, images, simulation, scratch.path());
-    this.linux = new LinuxRuntime(simulation, clientHost.network(), scratch.path());
+    this.provisioner = new NodeProvisioner(system, options, images, simulation, scratch);
+    this.linux = new LinuxRuntime(simulation, clientHost.network(), scratch);
     this.powerFailureScope = new PowerFailureScope(simulation.randomStream("power"));
   }
 
@@ -141,12 +141,17 @@ public final class ProgramCluster extends VirtualCluster {
    * Creates the nodes without starting them, and starts the client host. If that fails, the cluster
    * is closed.
    *
+   * @param javaNodes the programs that run in this JVM
    * @param note a message for the user that describes how the nodes are simulated
    * @throws EnvironmentException if the system's nodes cannot be simulated
    */
-  public void prepare(List<String> names, MachineFactory factory, String note)
+  public void prepare(
+      List<String> names, List<String> javaNodes, MachineFactory factory, String note)
       throws EnvironmentException, IOException {
     try {
+      if (!(clientHost instanceof EventLoopClientHost)) {
+        provisioner.runInThisJvm(javaNodes);
+      }
       AddressPlan plan = AddressPlan.of(system, options, names);
       plan.addHostsTo(clientHost.network());
       if (simulation.emulation() != Emulation.V1) {
@@ -174,7 +179,7 @@ public final class ProgramCluster extends VirtualCluster {
               Maps.filterKeys(
                   plan.metricsAddresses(),
                   node -> names.contains(node) && system.roleOf(node).network().servesMetrics()),
-              scratch.path().resolve(ClientHost.NAME),
+              provisioner.seenBy(ClientHost.NAME, provisioner.dataDirectory(ClientHost.NAME)),
               provisioner.createOutput(ClientHost.NAME),
               provisioner.logFile(ClientHost.NAME)));
 

@@ -94,7 +94,7 @@ final class ProgramNode implements VirtualCluster.Node {
     return new NodeMachine.Setup(
         name,
         launch,
-        dataDirectory(),
+        context.provisioner.forMachine(name, dataDirectory()),
         context.provisioner.outputDirectory(name),
         context.provisioner.logFile(name),
         clock,
@@ -122,7 +122,7 @@ final class ProgramNode implements VirtualCluster.Node {
   }
 
   Path dataDirectory() {
-    return Path.of(addresses.dataDirectory());
+    return context.provisioner.dataDirectory(name);
   }
 
   /** Returns the current machine, which changes when the node is replaced. */

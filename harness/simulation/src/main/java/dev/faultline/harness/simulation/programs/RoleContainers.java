@@ -67,7 +67,12 @@ public record RoleContainers(
       Path directory = scratch.path().toRealPath();
       Path data = Files.createDirectory(directory.resolve(node));
       return new SingleProgram(
-              node, container.launch(), List.of(), data, directory.resolve("probe.log"))
+              node,
+              container.launch(),
+              List.of(),
+              scratch.forLinux(),
+              data,
+              directory.resolve("probe.log"))
           .runIn(container, timeout)
           .equals(OptionalInt.of(0));
     }

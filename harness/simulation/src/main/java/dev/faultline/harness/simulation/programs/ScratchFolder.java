@@ -7,12 +7,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -24,8 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * A temporary directory for the files of simulated nodes, in memory if possible.
  *
  * <p>Its path appears in the data that nodes write and affects the order of their hash tables, so
- * it must be the same in all runs with one seed. Java nodes therefore access it through a fixed
- * file descriptor in {@code /proc/self/fd}, a path that is independent of the user and of
- * concurrent simulations. Other nodes use its real path, which is derived from the seed.
+ * it must be the same in all runs with one seed. Its real path depends on the other simulations on
+ * the machine, so programs see it elsewhere: see {@link #forLinux} and {@link #forJava}.
  */
 public final class ScratchFolder implements AutoCloseable {
 
@@ -71,31 +68,24 @@ public final class ScratchFolder implements AutoCloseable {
   private static final String LOCK_FILE = "lock";
   private static final String RUN_FOLDER = "run";
 
-  // A sweep locks only the first byte of a lock file, so that others can distinguish it from a
-  // simulation.
-  private static final long SWEEP_LOCK_BYTES = 1;
-  private static final long SIMULATION_LOCK_BYTES = Long.MAX_VALUE;
+  /** The path at which code in this JVM sees the directory. */
+  static final Path JAVA_PATH = FIXED_PATH.resolve(RUN_FOLDER);
 
-  private static final int MAX_SWEEP_WAIT_MILLIS = 5_000;
-
-  private static final int FIRST_FOLDER_NUMBER = 10;
-
-  /** The lowest number of a directory whose name is derived from a seed. */
-  private static final int FIRST_SEED_FOLDER_NUMBER = 100;
-
-  private static final int SEED_FOLDER_COUNT = 900;
-
-  /** Each slot has its own range of numbers, so that it never occupies the path of a stored run. */
-  private static final int FOLDERS_PER_SLOT = 10_000;
+  // The ranges of the numbers in the directories' names. Those that programs see never exist on the
+  // host.
+  private static final int FIRST_SEED_NUMBER = 100;
+  private static final int SEED_NUMBER_COUNT = 900;
+  private static final int NUMBER_WITHOUT_SEED = 1_900;
+  private static final int FIRST_HOST_NUMBER = 10_000;
 
   /**
-   * The fixed length of seed-derived paths, regardless of their parent directory. The size of a
-   * program's arguments affects its memory layout, which can affect its behaviour.
+   * The fixed length of the directories' paths, regardless of their parent. Without mounts, a
+   * program is started by its path on the host, whose length affects its memory layout.
    */
   private static final int PATH_LENGTH = 48;
 
-  private static @Nullable Path javaNodesFolder;
-  private static @Nullable Path parentForJavaNodes;
+  /** The directory that {@link #FIXED_PATH} leads to, once Java code has needed it. */
+  private static @Nullable Path javaFolder;
 
   /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
   private static @Nullable Path latestParent;
@@ -105,60 +95,59 @@ public final class ScratchFolder implements AutoCloseable {
   /** A directory that this JVM holds exclusively, and its lock. */
   private record LockedFolder(Path folder, FileChannel lock) {}
 
+  private final LockedFolder parent;
   private final Path path;
-
-  /** The enclosing locked directory if it belongs to this run alone, or else null. */
-  private final @Nullable LockedFolder parent;
+  private final int visibleNumber;
 
   private boolean isClosed;
 
   /** Whether {@code retain} is deferring the deletion of the directory. */
   private boolean isRetained;
 
-  private ScratchFolder(Path path, @Nullable LockedFolder parent) {
-    this.path = path;
+  private ScratchFolder(LockedFolder parent, int visibleNumber) throws IOException {
     this.parent = parent;
+    this.path = Files.createDirectory(vacantRunFolder(parent.folder)).toRealPath();
+    this.visibleNumber = visibleNumber;
   }
 
-  /** Opens the directory for Java nodes, which reach it through the fixed path. */
-  public static synchronized ScratchFolder open() throws IOException {
-    if (javaNodesFolder == null) {
-      Path parent = parentDirectory();
-      LockedFolder first =
-          lockFirstFree(number -> parent.resolve(FOLDER_NAME_PREFIX + number), FIRST_FOLDER_NUMBER);
-      HELD_CHANNELS.add(first.lock);
-      FileTree.deleteOnExit(first.folder);
-      javaNodesFolder = atFixedPath(first.folder);
-      parentForJavaNodes = parent;
-    }
-    latestParent = parentForJavaNodes;
-    return new ScratchFolder(createEmptyRunFolder(javaNodesFolder), null);
+  /** Opens the directory of a run with {@code seed}. */
+  public static ScratchFolder open(Seed seed) throws IOException {
+    return open(parentDirectory(), seed);
   }
 
-  /**
-   * Opens a directory whose real path is derived from {@code seed}, so that it is the same in every
-   * run, even alongside other simulations.
-   */
-  static ScratchFolder open(Seed seed, int slot) throws IOException {
-    return open(parentDirectory(), seed, slot);
-  }
-
-  /** Opens the directory of {@code seed} in {@code base}, one of the {@link #possibleParents}. */
-  static synchronized ScratchFolder open(Path base, Seed seed, int slot) throws IOException {
+  /** Opens the directory of a run in {@code base}, one of the {@link #possibleParents}. */
+  static synchronized ScratchFolder open(Path base, Seed seed) throws IOException {
     if (!hasDeletedLeftovers) {
       sweepAbandoned();
       hasDeletedLeftovers = true;
     }
-    int first = numberOf(seed, slot);
-    LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
-    return new ScratchFolder(createEmptyRunFolder(parent.folder).toRealPath(), parent);
+    return new ScratchFolder(
+        lockFirstFree(base), FIRST_SEED_NUMBER + Math.floorMod(seed.value(), SEED_NUMBER_COUNT));
   }
 
-  static int numberOf(Seed seed, int slot) {
-    return slot * FOLDERS_PER_SLOT
-        + FIRST_SEED_FOLDER_NUMBER
-        + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
+  /** Returns where Linux programs see the directory: at a path that only the seed determines. */
+  public ScratchPaths forLinux() {
+    Path host = path.resolveSibling("");
+    return Files.isDirectory(DEV_SHM, LinkOption.NOFOLLOW_LINKS)
+        ? new ScratchPaths(host, numberedFolder(DEV_SHM, visibleNumber))
+        : ScratchPaths.unchanged(host);
+  }
+
+  /**
+   * Returns where Java code in this JVM sees the directory: below a fixed file descriptor. That
+   * path leads to the directory for which this method was called last.
+   */
+  ScratchPaths forJava() throws IOException {
+    synchronized (ScratchFolder.class) {
+      if (javaFolder == null) {
+        LockedFolder locked = lockFirstFree(parentDirectory());
+        HELD_CHANNELS.add(locked.lock);
+        FileTree.deleteOnExit(locked.folder);
+        javaFolder = atFixedPath(locked.folder);
+      }
+      return new ScratchPaths(path, Files.createSymbolicLink(vacantRunFolder(javaFolder), path));
+    }
   }
 
   /** Deletes the files of Linux programs whose simulating JVM was killed. */
@@ -184,28 +173,25 @@ public final class ScratchFolder implements AutoCloseable {
     return List.copyOf(parents);
   }
 
-  /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
+  /** Opens a directory for files that are the same for all seeds. */
   public static ScratchFolder openForManyRuns() throws IOException {
     return openForManyRuns(parentDirectory());
   }
 
   /** Opens such a directory in {@code base}, one of the {@link #possibleParents}. */
   public static synchronized ScratchFolder openForManyRuns(Path base) throws IOException {
-    LockedFolder parent =
-        lockFirstFree(
-            number -> seedFolder(base, number), FIRST_SEED_FOLDER_NUMBER + 2 * SEED_FOLDER_COUNT);
-    return new ScratchFolder(createEmptyRunFolder(parent.folder).toRealPath(), parent);
+    return new ScratchFolder(lockFirstFree(base), NUMBER_WITHOUT_SEED);
   }
 
   /** Keeps a directory from {@link #openForManyRuns} until the JVM exits. Do not close it then. */
   public void deleteOnExit() throws IOException {
-    FileTree.deleteOnExit(Objects.requireNonNull(parent).folder);
+    FileTree.deleteOnExit(parent.folder);
   }
 
-  private static Path createEmptyRunFolder(Path parent) throws IOException {
+  private static Path vacantRunFolder(Path parent) throws IOException {
     Path folder = parent.resolve(RUN_FOLDER);
     FileTree.delete(folder); // A killed JVM may have left it behind.
-    return Files.createDirectory(folder);
+    return folder;
   }
 
   /**
@@ -247,22 +233,20 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /**
-   * Returns the padded path of a seed-derived directory in {@code parent}. At least one leading
-   * zero distinguishes it from other scratch directories.
+   * Returns the padded path of a directory in {@code parent}. At least one leading zero
+   * distinguishes it from other scratch directories.
    */
-  static Path seedFolder(Path parent, int number) {
+  static Path numberedFolder(Path parent, int number) {
     String prefix = parent.resolve(FOLDER_NAME_PREFIX).toString();
     String digits = Integer.toString(number);
     int zeros = Math.max(1, PATH_LENGTH - prefix.length() - digits.length());
     return Path.of(prefix + "0".repeat(zeros) + digits);
   }
 
-  /** Locks and returns the first available directory, trying numbers from {@code first} upwards. */
-  private static LockedFolder lockFirstFree(IntFunction<Path> folderForNumber, int first)
-      throws IOException {
-    for (int number = first; ; number++) {
-      Path folder = folderForNumber.apply(number);
-      Optional<LockedFolder> locked = tryLock(folder, SIMULATION_LOCK_BYTES);
+  /** Locks and returns the first available directory in {@code base}. */
+  private static LockedFolder lockFirstFree(Path base) throws IOException {
+    for (int number = FIRST_HOST_NUMBER; ; number++) {
+      Optional<LockedFolder> locked = tryLock(numberedFolder(base, number));
       if (locked.isPresent()) {
         return locked.get();
       }
@@ -271,12 +255,10 @@ public final class ScratchFolder implements AutoCloseable {
 
   /**
    * Tries to lock a directory, and returns empty if it is unavailable. Another JVM that holds it
-   * may delete it at any time. A simulation waits for another JVM's sweep, because a different path
-   * could change its run.
+   * may delete it at any time.
    */
-  private static Optional<LockedFolder> tryLock(Path folder, long lockBytes) throws IOException {
+  private static Optional<LockedFolder> tryLock(Path folder) throws IOException {
     Path lockFile = folder.resolve(LOCK_FILE);
-    int remainingWaitMillis = lockBytes == SWEEP_LOCK_BYTES ? 0 : MAX_SWEEP_WAIT_MILLIS;
     while (!LOCKED_FOLDERS.contains(folder) && !isForeign(folder)) {
       try {
         Files.createDirectories(folder);
@@ -284,13 +266,8 @@ public final class ScratchFolder implements AutoCloseable {
         Object originalKey = fileKey(lockFile);
         FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE);
         try {
-          if (lock.tryLock(0, lockBytes, false) == null) {
-            if (remainingWaitMillis == 0 || isHeldBySimulation(lock)) {
-              return Optional.empty();
-            }
-            remainingWaitMillis--;
-            LockSupport.parkNanos(1_000_000);
-            continue;
+          if (lock.tryLock() == null) {
+            return Optional.empty();
           }
           // Otherwise the previous holder deleted the file before it released the lock.
           if (Objects.equals(originalKey, fileKey(lockFile))) {
@@ -314,12 +291,6 @@ public final class ScratchFolder implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static boolean isHeldBySimulation(FileChannel lock) throws IOException {
-    try (FileLock probe = lock.tryLock(SWEEP_LOCK_BYTES, 1, false)) {
-      return probe == null;
-    }
-  }
-
   private static @Nullable Object fileKey(Path file) throws IOException {
     return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
@@ -338,16 +309,16 @@ public final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  private static boolean isSeedFolder(Path folder) {
+  private static boolean isScratchFolder(Path folder) {
     return String.valueOf(folder.getFileName()).matches(FOLDER_NAME_PREFIX + "0\\d{3,}");
   }
 
-  /** Deletes the seed-derived directories that killed JVMs have left behind. */
+  /** Deletes the directories that killed JVMs have left behind. */
   static synchronized void sweep(Path parent) throws IOException {
     try (DirectoryStream<Path> leftovers =
-        Files.newDirectoryStream(parent, ScratchFolder::isSeedFolder)) {
+        Files.newDirectoryStream(parent, ScratchFolder::isScratchFolder)) {
       for (Path each : leftovers) {
-        Optional<LockedFolder> locked = tryLock(each, SWEEP_LOCK_BYTES);
+        Optional<LockedFolder> locked = tryLock(each);
         if (locked.isPresent()) {
           release(locked.get());
         }
@@ -394,12 +365,8 @@ public final class ScratchFolder implements AutoCloseable {
   @Override
   public void close() throws IOException {
     isClosed = true;
-    if (isRetained) {
-      return;
-    }
-    if (parent == null) {
-      FileTree.delete(path);
-    } else if (parent.lock.isOpen()) { // After that, the path may belong to another simulation.
+    // Once released, the path may belong to another simulation.
+    if (!isRetained && parent.lock.isOpen()) {
       release(parent);
     }
   }

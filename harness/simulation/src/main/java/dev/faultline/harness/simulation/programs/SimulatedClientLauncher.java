@@ -46,17 +46,21 @@ final class SimulatedClientLauncher implements ClientLauncher {
 
   /** Creates a launcher that keeps its files in {@code scratchDirectory}, which need not exist. */
   SimulatedClientLauncher(
-      NodePrograms.Machines machines, SimulationContext context, Path scratchDirectory)
+      NodePrograms.Machines machines, SimulationContext context, ScratchFolder scratch)
       throws IOException {
     this.machines = machines;
     this.scheduler = context.scheduler();
     this.clock =
         new SimulatedClock(
             SimulatorFaultRates.CALM, context.seed().fork("clock of the client program").random());
-    this.scratchDirectory = scratchDirectory;
+    this.scratchDirectory = scratch.path().resolve("client.program");
     this.sharedDirectory = Files.createDirectories(scratchDirectory.resolve("shared"));
     this.log = ClientLauncher.logIn(context.logDirectory());
-    this.tls = context.certificates().map(unused -> RunCertificates.clientFilesIn(sharedDirectory));
+    this.tls =
+        context
+            .certificates()
+            .map(unused ->
+                RunCertificates.clientFilesIn(scratch.forLinux().toVisible(sharedDirectory)));
     if (context.certificates().isPresent()) {
       context.certificates().get().writeClient(sharedDirectory);
     }

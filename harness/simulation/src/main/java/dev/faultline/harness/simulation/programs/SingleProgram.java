@@ -19,7 +19,8 @@ import java.util.function.UnaryOperator;
  * @param data its working directory, to which it may write
  * @param log the file that receives its output
  */
-public record SingleProgram(String node, Launch launch, List<Path> inputs, Path data, Path log) {
+public record SingleProgram(
+    String node, Launch launch, List<Path> inputs, ScratchPaths scratch, Path data, Path log) {
 
   /**
    * Returns the program's exit code; empty if it blocks forever or exceeds a virtual {@code
@@ -50,7 +51,7 @@ public record SingleProgram(String node, Launch launch, List<Path> inputs, Path 
         IsolatedSimulation.create(log.resolveSibling(""), inputs, onNondeterminism, onHostFile);
     CompletableFuture<Integer> exit = new CompletableFuture<>();
     try (NodePrograms.Machines machines =
-        NodePrograms.require().begin(simulation.context(), simulation.network())) {
+        NodePrograms.require().begin(simulation.context(), simulation.network(), scratch)) {
       NodeMachine machine =
           machines.initializationMachine(
               configure.apply(

@@ -78,8 +78,8 @@ class ProgramClusterTest {
             Platform.LINUX_SIMULATOR,
             surroundings,
             EventLoopClientHost.PROVIDER.create(system, surroundings),
-            ScratchFolder.open(new Seed(4713), 0));
-    cluster.prepare(List.of("n1"), this::machine, "");
+            ScratchFolder.open(new Seed(4713)));
+    cluster.prepare(List.of("n1"), List.of(), this::machine, "");
     cluster.startAll();
     calls.clear();
   }

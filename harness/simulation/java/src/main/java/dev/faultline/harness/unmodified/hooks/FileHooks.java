@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,42 @@ public final class FileHooks {
     void syncMemory(long address, long length) throws IOException;
   }
 
+  /** Whether a simulated thread is asking the JDK for a path of the host. */
+  private static boolean isResolvingOnHost;
+
   private FileHooks() {}
+
+  /** Returns the result of {@code Path.toRealPath} for a simulated process, or else null. */
+  public static @Nullable Path realPath(Path path, LinkOption[] options) throws IOException {
+    SimulatedProcess process = Hooks.process();
+    return process == null || isResolvingOnHost
+        ? null
+        : Path.of(process.visiblePath(realPathOnHost(path, options).toString()));
+  }
+
+  /** Like {@link #realPath}, for {@code File.getCanonicalPath}. */
+  public static @Nullable String canonicalPath(String path) throws IOException {
+    SimulatedProcess process = Hooks.process();
+    if (process == null || isResolvingOnHost) {
+      return null;
+    }
+    isResolvingOnHost = true;
+    try {
+      return process.visiblePath(new File(path).getCanonicalPath());
+    } finally {
+      isResolvingOnHost = false;
+    }
+  }
+
+  /** Returns the real path on the host, also on a simulated thread. */
+  public static Path realPathOnHost(Path path, LinkOption... options) throws IOException {
+    isResolvingOnHost = true;
+    try {
+      return path.toRealPath(options);
+    } finally {
+      isResolvingOnHost = false;
+    }
+  }
 
   private static @Nullable Disk currentProcessDisk() {
     SimulatedProcess process = Hooks.process();

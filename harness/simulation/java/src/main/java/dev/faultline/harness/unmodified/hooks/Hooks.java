@@ -172,6 +172,9 @@ public final class Hooks {
     /** Returns the disk to which the current thread must report file operations, if any. */
     FileHooks.@Nullable Disk observingDisk();
 
+    /** Returns the path at which the process sees the file with a real path of the host. */
+    String visiblePath(String real);
+
     /** Called when the process locks a file. */
     void onFileLock(FileChannel file);
 

@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.fs;
 
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -33,16 +34,43 @@ public final class DirectoryAliases {
   /** A parent with more entries, such as {@code /nix/store}, is no part of a project. */
   private static final int MAX_MIRRORED_ENTRIES = 2000;
 
+  private final ScratchPaths scratch;
+
+  /** The directory of the aliases, as programs see it. */
   private final Path root;
+
   private final Map<Path, Path> aliasByDirectory = new LinkedHashMap<>();
+  private final Map<Path, Path> aliasByLog = new LinkedHashMap<>();
   private final Map<Path, Path> targetByLink = new LinkedHashMap<>();
   private int count;
 
   /**
    * Creates an empty set of aliases. They will be in {@code root}, whose siblings never get one.
    */
-  public DirectoryAliases(Path root) {
-    this.root = root;
+  public DirectoryAliases(Path root, ScratchPaths scratch) {
+    this.scratch = scratch;
+    this.root = scratch.toVisible(root);
+  }
+
+  ScratchPaths scratch() {
+    return scratch;
+  }
+
+  /** Gives an alias to a program's log, to which its link {@code /proc/self/fd/1} leads. */
+  public void addLog(Path log) throws IOException {
+    Path real = log.resolveSibling("").toRealPath().resolve(log.getFileName());
+    if (!isScratch(real) && !aliasByLog.containsKey(real)) {
+      Path alias = root.resolve(aliasByLog.size() + ".log");
+      Files.createDirectories(scratch.toHost(root));
+      link(alias, real);
+      aliasByLog.put(real, alias);
+    }
+  }
+
+  /** Returns the path that a program must see for the target of a link in {@code /proc}. */
+  Path visibleTarget(Path target) {
+    Path alias = aliasByLog.getOrDefault(target, aliasOf(target));
+    return alias == null ? scratch.toVisible(target) : alias;
   }
 
   public Path root() {
@@ -62,7 +90,7 @@ public final class DirectoryAliases {
     Path alias = aliasOf(real);
     if (alias == null) {
       alias = root.resolve(count++ + ("/" + CHILD).repeat(DEPTH));
-      Files.createDirectories(alias.resolveSibling(""));
+      Files.createDirectories(scratch.toHost(alias.resolveSibling("")));
       link(alias, real);
       Path mirror = alias;
       Path original = real;
@@ -83,7 +111,8 @@ public final class DirectoryAliases {
 
   private void link(Path link, Path target) throws IOException {
     try {
-      targetByLink.put(Files.createSymbolicLink(link, target), target);
+      Files.createSymbolicLink(scratch.toHost(link), target);
+      targetByLink.put(link, target);
     } catch (FileAlreadyExistsException _) {
       // It is the entry that leads to the aliased directory.
     }
@@ -94,7 +123,7 @@ public final class DirectoryAliases {
    * each call.
    */
   public Path merge(List<Path> searchPath) throws IOException {
-    Path merged = root.resolve("bin");
+    Path merged = scratch.toHost(root.resolve("bin"));
     if (!Files.exists(merged)) {
       Files.createDirectories(merged);
       for (Path directory : searchPath) {
@@ -106,7 +135,7 @@ public final class DirectoryAliases {
         }
       }
     }
-    return merged;
+    return scratch.toVisible(merged);
   }
 
   private static List<Path> entries(Path directory) {
@@ -117,8 +146,8 @@ public final class DirectoryAliases {
     }
   }
 
-  private boolean isScratch(Path path) {
-    return path.startsWith(root.resolveSibling(""));
+  boolean isScratch(Path path) {
+    return scratch.toVisible(path).startsWith(root.resolveSibling(""));
   }
 
   /** Returns the alias of a host path, or null if it has none. */
@@ -147,13 +176,16 @@ public final class DirectoryAliases {
     return aliasByDirectory.isEmpty();
   }
 
-  /** Replaces the paths of existing files in an argument or a variable with their aliases. */
+  /**
+   * Replaces the paths of existing files in an argument or a variable with their aliases, and those
+   * of the scratch folder with the visible ones.
+   */
   public String replaceIn(String text) {
     File whole = new File(text);
     if (whole.exists() && aliasOf(whole.toPath()) == null) {
-      return text; // A blank or a comma in it is no separator.
+      return scratch.toVisible(text); // A blank or a comma in it is no separator.
     }
-    String result = text;
+    String result = scratch.toVisible(text);
     for (Map.Entry<Path, Path> each : aliasByDirectory.entrySet()) {
       Pattern path =
           Pattern.compile(

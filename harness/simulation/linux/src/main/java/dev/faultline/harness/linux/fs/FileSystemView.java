@@ -3,6 +3,7 @@ package dev.faultline.harness.linux.fs;
 import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
 
 import dev.faultline.harness.image.RootedPaths;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ public final class FileSystemView {
   private final Confinement confinement;
   private final PrivateDirectories directories;
   private final DirectoryAliases aliases;
+  private final ScratchPaths scratch;
   private final List<Path> inputs;
   private final @Nullable ContainerFileSystem container;
   private final List<Path> writable = new ArrayList<>();
@@ -64,12 +66,7 @@ public final class FileSystemView {
       List<Path> outputs,
       List<Path> inputs)
       throws IOException {
-    this(
-        confinement,
-        directories,
-        outputs,
-        inputs,
-        new DirectoryAliases(directories.home().resolveSibling("aliases")));
+    this(confinement, directories, outputs, inputs, withoutAliases(directories));
   }
 
   /** Creates a view with {@code aliases}, which the nodes of a cluster share. */
@@ -81,6 +78,7 @@ public final class FileSystemView {
       DirectoryAliases aliases)
       throws IOException {
     this.aliases = aliases;
+    this.scratch = aliases.scratch();
     this.container = null;
     this.inputs = List.copyOf(inputs);
     this.confinement = confinement;
@@ -103,11 +101,17 @@ public final class FileSystemView {
   public FileSystemView(
       ContainerFileSystem container, PrivateDirectories directories, Path dataDirectory) {
     this.container = container;
-    this.aliases = new DirectoryAliases(directories.root().resolve("aliases"));
+    this.aliases = withoutAliases(directories);
+    this.scratch = aliases.scratch();
     this.inputs = List.of();
     this.confinement = Confinement.NAMESPACES;
     this.directories = directories;
     writable.add(dataDirectory);
+  }
+
+  private static DirectoryAliases withoutAliases(PrivateDirectories directories) {
+    return new DirectoryAliases(
+        directories.root().resolve("aliases"), ScratchPaths.unchanged(directories.root()));
   }
 
   /** Returns the node's container, or null if it runs a program of the host. */
@@ -115,7 +119,8 @@ public final class FileSystemView {
     return container;
   }
 
-  private void passThrough(Path path) {
+  private void passThrough(Path hostPath) {
+    Path path = scratch.toVisible(hostPath);
     for (Path mountPoint : directories.mounts().keySet()) {
       if (path.startsWith(mountPoint) && !path.equals(mountPoint)) {
         passedThrough.add(mountPoint.resolve(path.getName(mountPoint.getNameCount())));
@@ -141,16 +146,41 @@ public final class FileSystemView {
 
   /** Returns whether the node sees the host's file at {@code path}, and cannot change it. */
   public boolean isHostFile(Path path) {
-    return container == null
-        && writableRoot(path) == null
-        && !path.startsWith(aliases.root().resolveSibling(""));
+    return container == null && writableRoot(path) == null && !aliases.isScratch(path);
   }
 
+  public ScratchPaths scratch() {
+    return scratch;
+  }
+
+  /** Returns the data directory as the node sees it. */
   public Path dataDirectory() {
-    return writable.getFirst();
+    return scratch.toVisible(writable.getFirst());
   }
 
-  /** Returns the writable directories that have the same path on the host and for the node. */
+  /**
+   * Returns the path by which the kernel finds a file of the host for a confined process of this
+   * node. Without mounts, that is not the path that the node sees.
+   */
+  public Path forKernel(Path hostPath) {
+    return confinement == Confinement.NAMESPACES ? scratch.toVisible(hostPath) : hostPath;
+  }
+
+  /**
+   * Returns the path that the node must see for the target of one of its links in {@code /proc}.
+   */
+  public Path visibleTarget(Path target) {
+    if (confinement == Confinement.LANDLOCK) {
+      for (Map.Entry<Path, Path> mount : directories.mounts().entrySet()) {
+        if (target.startsWith(mount.getValue())) {
+          return mount.getKey().resolve(mount.getValue().relativize(target));
+        }
+      }
+    }
+    return aliases.visibleTarget(target);
+  }
+
+  /** Returns the host paths of the writable directories, other than the private mounts. */
   List<Path> writable() {
     return writable;
   }
@@ -194,6 +224,9 @@ public final class FileSystemView {
   public Path onHost(Path path) {
     if (container != null) {
       return container.onHost(path);
+    }
+    if (path.startsWith(scratch.host()) || path.startsWith(scratch.visible())) {
+      return scratch.toHost(path);
     }
     for (Path entry : passedThrough) {
       if (path.startsWith(entry)) {
@@ -256,7 +289,8 @@ public final class FileSystemView {
     boolean crossesPrivate = false;
     int links = 0;
     while (!names.isEmpty()) {
-      Path next = current.resolve(names.pop()).normalize();
+      // Without mounts, the links in /proc lead to the host's path of the scratch folder.
+      Path next = scratch.toVisible(current.resolve(names.pop()).normalize());
       boolean follow = followLast || !names.isEmpty();
       if (follow && PROC_SELF.contains(next)) {
         next = Path.of("/proc", Integer.toString(pid));
@@ -284,8 +318,7 @@ public final class FileSystemView {
     }
     Path target = linkTarget(host);
     if (target == null
-        && host.equals(path)
-        && (path.startsWith("/usr") ? isHostFile(path) : dataDirectory().startsWith(path))) {
+        && (path.startsWith("/usr") ? isHostFile(path) : writable.getFirst().startsWith(host))) {
       fixedNonLinks.add(path);
     }
     return target;

@@ -57,18 +57,25 @@ final class Landlock {
     long allAccess = fileAccess | DIRECTORY_ACCESS;
     long attributes = calls.copyStruct(Structs.allocate(Long.BYTES).putLong(allAccess));
     long rulesetFd = calls.callOrThrow("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
-    addPathRules(calls, rulesetFd, view.writable(), allAccess);
-    addPathRules(calls, rulesetFd, view.directories().mounts().values(), allAccess);
-    addPathRules(calls, rulesetFd, files, fileAccess);
-    addPathRules(calls, rulesetFd, FileSystemView.DEVICES, fileAccess);
+    addPathRules(calls, view, rulesetFd, view.writable(), allAccess);
+    addPathRules(calls, view, rulesetFd, view.directories().mounts().values(), allAccess);
+    addPathRules(calls, view, rulesetFd, files, fileAccess);
+    addPathRules(calls, view, rulesetFd, FileSystemView.DEVICES, fileAccess);
     calls.callOrThrow("", LANDLOCK_RESTRICT_SELF, rulesetFd, 0);
   }
 
   private static void addPathRules(
-      InjectedCalls calls, long rulesetFd, Iterable<Path> paths, long access) throws IOException {
+      InjectedCalls calls, FileSystemView view, long rulesetFd, Iterable<Path> paths, long access)
+      throws IOException {
     for (Path path : paths) {
       long fd =
-          calls.callOrThrow(path, OPENAT, AT_FDCWD, calls.copyString(path), O_PATH | O_CLOEXEC, 0);
+          calls.callOrThrow(
+              path,
+              OPENAT,
+              AT_FDCWD,
+              calls.copyString(view.forKernel(path)),
+              O_PATH | O_CLOEXEC,
+              0);
       ByteBuffer rule =
           Structs.allocate(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
       calls.callOrThrow(

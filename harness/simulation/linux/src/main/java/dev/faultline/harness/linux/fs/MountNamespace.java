@@ -23,6 +23,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.SETNS;
 import static dev.faultline.harness.linux.abi.SystemCall.UMOUNT2;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.linux.trace.InjectedCalls;
 import dev.faultline.harness.linux.trace.Structs;
 import java.io.IOException;
@@ -115,11 +116,8 @@ final class MountNamespace {
       lowerMounts.add(createDetachedBindMount(mount.getValue(), mount.getKey()));
     }
     List<DetachedMount> upperMounts = new ArrayList<>();
-    for (Path path : view.writable()) {
-      upperMounts.add(createDetachedBindMount(path, path));
-    }
-    for (Path path : writableFiles) {
-      upperMounts.add(createDetachedBindMount(path, path));
+    for (Path path : Iterables.concat(view.writable(), writableFiles)) {
+      upperMounts.add(createDetachedBindMount(path, view.forKernel(path)));
     }
     for (Path path : FileSystemView.DEVICES) {
       DetachedMount device = createDetachedBindMount(path, path);
@@ -132,9 +130,10 @@ final class MountNamespace {
 
     // 3. Clone the host entries that the private directories are about to hide.
     for (Path entry : view.passedThrough()) {
-      if (Files.exists(entry)) {
-        createMountPoint(view.inBackingDirectory(entry), Files.isDirectory(entry));
-        lowerMounts.add(createDetachedBindMount(entry, entry));
+      Path source = view.onHost(entry);
+      if (Files.exists(source)) {
+        createMountPoint(view.inBackingDirectory(entry), Files.isDirectory(source));
+        lowerMounts.add(createDetachedBindMount(source, entry));
       }
     }
 

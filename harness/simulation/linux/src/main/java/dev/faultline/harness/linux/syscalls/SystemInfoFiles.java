@@ -12,6 +12,7 @@ import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.fs.ContainerFileSystem;
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.fs.MountTable;
 import dev.faultline.harness.linux.net.NetworkInterfaces;
@@ -120,8 +121,8 @@ final class SystemInfoFiles implements SyscallHandler {
     if (path.equals(LoaderCache.PATH)
         && call.process().node().view().container() == null
         && (flags & (O_WRONLY | O_RDWR)) == 0) {
-      return call.inject(
-          OPENAT, AT_FDCWD, copyString(call, loaderCache.file().toString()), flags, 0);
+      Path cache = call.process().node().view().forKernel(loaderCache.file());
+      return call.inject(OPENAT, AT_FDCWD, copyString(call, cache.toString()), flags, 0);
     }
     if (path.equals("/dev/ptmx")) {
       return call.refuse("pseudo-terminals", Errno.ENODEV);
@@ -194,7 +195,8 @@ final class SystemInfoFiles implements SyscallHandler {
     MachineBoot boot = call.process().node().boot();
     return switch (path) {
       case "/etc/passwd" -> {
-        Path home = call.process().node().view().directories().home();
+        FileSystemView view = call.process().node().view();
+        Path home = view.scratch().toVisible(view.directories().home());
         yield Objects.requireNonNull(MachineFiles.content(path)).replace("{home}", home.toString());
       }
       case "/etc/hostname", "/proc/sys/kernel/hostname" ->

@@ -5,7 +5,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.READLINK;
 import static dev.faultline.harness.linux.abi.SystemCall.READLINKAT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.faultline.harness.linux.fs.DirectoryAliases;
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
@@ -13,20 +13,21 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps getcwd(2) and readlink(2) from revealing what {@link DirectoryAliases} stand for. */
+/** Keeps getcwd(2) and readlink(2) from revealing where the files of a node are on the host. */
 final class AliasCalls {
   private AliasCalls() {}
 
   /** Completes a call whose result concerns an alias. Returns false for any other call. */
   static boolean intercept(LinuxThread thread) {
-    DirectoryAliases aliases = thread.process().node().view().aliases();
+    FileSystemView view = thread.process().node().view();
     try {
-      return !aliases.isEmpty()
+      return view.container() == null
           && switch (thread.syscall()) {
-            case GETCWD -> getcwd(thread, aliases);
-            case READLINK -> readlink(thread, AT_FDCWD, 0, aliases);
-            case READLINKAT -> readlink(thread, (int) thread.argument(0), 1, aliases);
+            case GETCWD -> getcwd(thread, view);
+            case READLINK -> readlink(thread, AT_FDCWD, 0, view);
+            case READLINKAT -> readlink(thread, (int) thread.argument(0), 1, view);
             default -> false;
           };
     } catch (IOException | BadAddressException | InvalidPathException _) {
@@ -34,9 +35,9 @@ final class AliasCalls {
     }
   }
 
-  private static boolean getcwd(LinuxThread thread, DirectoryAliases aliases)
+  private static boolean getcwd(LinuxThread thread, FileSystemView view)
       throws IOException, BadAddressException {
-    Path alias = aliases.aliasOf(Files.readSymbolicLink(FdInfo.procPath(thread.process(), "cwd")));
+    Path alias = translatedTarget(FdInfo.procPath(thread.process(), "cwd"), view);
     if (alias == null) {
       return false;
     }
@@ -50,17 +51,24 @@ final class AliasCalls {
     return true;
   }
 
-  private static boolean readlink(
-      LinuxThread thread, int dirfd, int pathIndex, DirectoryAliases aliases)
+  /** Returns the visible target of a link in {@code /proc}, or null if the kernel's is right. */
+  private static @Nullable Path translatedTarget(Path link, FileSystemView view)
+      throws IOException {
+    Path target = Files.readSymbolicLink(link);
+    Path visible = view.visibleTarget(target);
+    return visible.equals(target) ? null : visible;
+  }
+
+  private static boolean readlink(LinuxThread thread, int dirfd, int pathIndex, FileSystemView view)
       throws IOException, BadAddressException {
     String text = thread.readString(thread.argument(pathIndex));
     ProcPath proc = ProcPath.of(thread, dirfd, text);
     Path result;
     if (proc != null) {
-      result = aliases.aliasOf(Files.readSymbolicLink(Path.of(proc.hostPath())));
+      result = translatedTarget(Path.of(proc.hostPath()), view);
     } else {
       Path path = PathArgument.absolute(thread, dirfd, text);
-      Path target = path == null ? null : aliases.targetOf(path.normalize());
+      Path target = path == null ? null : view.aliases().targetOf(path.normalize());
       if (target != null && !Files.isSymbolicLink(target)) {
         thread.complete(-Errno.EINVAL);
         return true;

@@ -236,7 +236,9 @@ final class CoreFile {
     FileSystemView view = process.node().view();
     String data = view.dataDirectory() + "/";
     String name =
-        view.container() == null ? region.name() : view.codeFile(Path.of(region.name())).toString();
+        view.container() == null
+            ? view.scratch().toVisible(region.name())
+            : view.codeFile(Path.of(region.name())).toString();
     return name.startsWith(data) ? dataDirectoryCopy + "/" + name.substring(data.length()) : name;
   }
 

@@ -29,8 +29,10 @@ import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_FILTER_FLAG_TSYNC;
 import static dev.faultline.harness.linux.abi.Seccomp.SECCOMP_SET_MODE_FILTER;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.ContainerFileSystem;
 import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.CodePatches;
@@ -40,6 +42,7 @@ import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.linux.trace.Vdso;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,6 +66,8 @@ public final class ExecSetup {
 
   /** The number of standard streams, which are the usual targets of dup2(2). */
   private static final int STANDARD_FDS = 3;
+
+  private static final int MAX_ARGUMENTS_FROM_KERNEL = 3;
 
   private static final int MAX_VDSO_PAGES = 8;
 
@@ -97,9 +102,14 @@ public final class ExecSetup {
           rewriteAuxv(tracee, thread.credentials(), thread.process().node().random());
       long vdsoBase = addresses[0];
       Vdso functions = cachedVdso(tracee, vdsoBase);
+      FileSystemView view = thread.process().node().view();
+      if (view.confinement() == Confinement.LANDLOCK) {
+        hideHostPaths(tracee, view.scratch());
+      }
       SyscallInjector injector = new SyscallInjector(tracee, vdsoBase + functions.syscallOffset());
       if (directory != null) {
-        injector.inject(SystemCall.CHDIR, injector.copyToScratch(directory.toString()));
+        injector.inject(
+            SystemCall.CHDIR, injector.copyToScratch(view.forKernel(directory).toString()));
         injector.inject(
             SystemCall.CLOSE_RANGE, STANDARD_FDS, Integer.MAX_VALUE, 0); // Those of this JVM.
 
@@ -112,13 +122,13 @@ public final class ExecSetup {
       mapSharedPage(tracee, injector, thread.process().node());
       patchVdso(tracee, vdsoBase, functions);
       thread.cpuidMask().apply(tracee);
-      if (thread.process().node().view().container() == null) {
+      if (view.container() == null) {
         recordMappedFiles(thread);
       }
       patchProgram(thread, addresses[1]);
       if (directory != null) {
         long scratch = injector.scratchAddress();
-        tracee.write(scratch, SeccompFilter.base(scratch, thread.process().node().view()));
+        tracee.write(scratch, SeccompFilter.base(scratch, view));
         injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         if (thread.process().node().disk().tracksWrites()) {
           tracee.write(scratch, SeccompFilter.forDiskWrites(scratch));
@@ -128,6 +138,26 @@ public final class ExecSetup {
       injector.returnToEntryPoint();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
+    }
+  }
+
+  /**
+   * Corrects the first arguments of a program that had to be started by a host path in the scratch
+   * folder. For a script, that path follows the interpreter and its option. Both paths have the
+   * same length, unless the host's parent directory has a very long name.
+   */
+  private static void hideHostPaths(Tracee tracee, ScratchPaths scratch)
+      throws BadAddressException {
+    byte[] host = scratch.host().toString().getBytes(StandardCharsets.UTF_8);
+    byte[] visible = scratch.visible().toString().getBytes(StandardCharsets.UTF_8);
+    long count = Math.min(MAX_ARGUMENTS_FROM_KERNEL, readLong(tracee, tracee.get(RSP)));
+    for (long i = 1; i <= count && host.length == visible.length; i++) {
+      long argument = readLong(tracee, tracee.get(RSP) + i * Long.BYTES);
+      byte[] start = new byte[host.length];
+      tracee.readSome(argument, start);
+      if (Arrays.equals(start, host)) {
+        tracee.write(argument, visible);
+      }
     }
   }
 
@@ -250,7 +280,10 @@ public final class ExecSetup {
         -1,
         0);
     tracee.patch(SharedPage.CODE_ADDRESS, SharedPage.machineCode());
-    Path path = node.view().container() == null ? page.file() : ContainerFileSystem.SHARED_PAGE;
+    Path path =
+        node.view().container() == null
+            ? node.view().forKernel(page.file())
+            : ContainerFileSystem.SHARED_PAGE;
     long file =
         injector.inject(
             SystemCall.OPENAT, AT_FDCWD, injector.copyToScratch(path.toString()), O_RDWR);

@@ -78,7 +78,10 @@ final class FdFormatter {
   static String ofPath(LinuxThread thread, String path) {
     LinuxNode node = thread.process().node();
     Path data = node.view().dataDirectory();
-    return path.replace(data + "/", "{data}/")
+    return node.view()
+        .scratch()
+        .toVisible(path)
+        .replace(data + "/", "{data}/")
         .replaceFirst("^" + Pattern.quote(data.toString()) + "$", "{data}")
         .replace(data.resolveSibling("").toString(), "{data}/..")
         .replaceFirst("^.*/logs/(" + Pattern.quote(node.name()) + "/)", "{logs}/$1")

@@ -22,6 +22,7 @@ import dev.faultline.harness.linux.fs.FileSystemView.Lookup;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,6 +101,11 @@ final class MountEmulation {
       }
       if (index == 0 && leadsTo(FdInfo.procPath(thread.process(), "cwd").resolve(text), file)) {
         return SyscallHandler.PASS_THROUGH; // A script must see the name by which it was started.
+      }
+      ScratchPaths scratch = thread.process().node().view().scratch();
+      if (text.startsWith(scratch.visible() + "/")) { // It must see its alias, not the target.
+        String alias = scratch.host() + text.substring(scratch.visible().toString().length());
+        thread.write(arguments[index], (alias + "\0").getBytes(StandardCharsets.UTF_8));
       }
       thread.tracee.set(index == 0 ? RDI : RSI, arguments[index]);
       thread.tracee.writeRegisters();

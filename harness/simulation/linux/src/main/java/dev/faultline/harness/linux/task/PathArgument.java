@@ -187,7 +187,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
                     : Path.of(ProcPath.directory(call, dirfd)))
                 .resolve(path);
       }
-      return path.isAbsolute() ? path : null;
+      return path.isAbsolute() ? call.process().node().view().scratch().toVisible(path) : null;
     } catch (IOException | InvalidPathException _) {
       return null;
     }

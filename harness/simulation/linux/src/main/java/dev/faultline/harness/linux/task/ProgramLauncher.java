@@ -82,7 +82,11 @@ public final class ProgramLauncher {
       throws IOException {
     String failureMessage =
         "cannot start " + command.getFirst() + "; see " + log + " for the reason";
-    Tracee shell = startShell(command, environment, log, failureMessage);
+    List<String> words = new ArrayList<>(command);
+    if (words.getFirst().startsWith(view.scratch().visible() + "/")) {
+      words.set(0, view.forKernel(view.onHost(Path.of(words.getFirst()))).toString());
+    }
+    Tracee shell = startShell(words, environment, log, failureMessage);
     injectOrKill(
         shell,
         calls -> {

@@ -104,7 +104,8 @@ public final class WriteMonitor {
     }
     try {
       return file.path().endsWith(SharedPage.FILE_NAME)
-          || ((int) Files.getAttribute(file.path(), "unix:mode", NOFOLLOW_LINKS) & S_IFMT)
+          || ((int) Files.getAttribute(view.onHost(file.path()), "unix:mode", NOFOLLOW_LINKS)
+                  & S_IFMT)
               == S_IFIFO;
     } catch (IOException _) {
       return false;
@@ -123,7 +124,7 @@ public final class WriteMonitor {
     }
     if (view.container() == null && removesDirectory(call) && targetsDataDirectory(call)) {
       // The data directory is a mount point, but `rm -rf DATA && mkdir DATA` has to work.
-      boolean isEmpty = isEmpty(view.dataDirectory());
+      boolean isEmpty = isEmpty(view.onHost(view.dataDirectory()));
       isDataRemoved |= isEmpty;
       return isEmpty ? 0 : -Errno.ENOTEMPTY;
     }
