@@ -59,7 +59,7 @@ public final class LoopingStore {
     Path missing = Path.of(arguments[5], "missing", "file");
     SynchronousQueue<Long> queue = new SynchronousQueue<>();
     Executors.newSingleThreadExecutor().submit(() -> { while (true) queue.take(); });
-    System.out.println("loop begins");
+    System.out.println("loop begins" + " ".repeat(10_000)); // More than the simulator buffers.
     for (long left = Long.parseLong(arguments[3]); left != 0; left--) {
       try {
         switch (arguments[1]) {

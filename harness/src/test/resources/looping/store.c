@@ -40,6 +40,7 @@ static void *loop(void *unused) {
     if (is("eof")) poll(&(struct pollfd){ends[0], POLLIN}, 1, -1), read(ends[0], &status, 1);
     if (is("handoff")) sem_post(&ping), sem_wait(&pong);
     if (is("fork") && (fork() == 0 || wait(0) < 0)) _exit(0);
+    if (is("compute")) for (volatile int i = 0; i < 100000000; i++) if (i == 0) stat(".", &status);
     if (is("log")) fprintf(stderr, "%0999ld\n", left);
   }
   fprintf(stderr, "loop ends\n");

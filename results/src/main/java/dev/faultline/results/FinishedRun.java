@@ -197,6 +197,8 @@ public record FinishedRun(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
               + " scenario.yaml and use the recheck command, or run again with fewer operations"
               + " per key (--ops-per-key 50).");
+    } else if (properties.has(Cause.UNFINISHED) && summary.isSimulated()) {
+      advice.add("Run it again. If it was stuck, the same seed gets stuck at the same place.");
     }
     if (advice.isEmpty()) {
       advice.add(

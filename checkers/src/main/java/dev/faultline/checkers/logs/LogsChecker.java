@@ -100,6 +100,14 @@ public final class LogsChecker implements Checker {
         errors = findings.size() - exits;
         findings.addAll(LoggedBugScanner.scanAll(recording.history(), logDirectory, findings));
         addLoggedErrors(logDirectory, findings);
+        for (NodeLogScanner node : NodeLogScanner.forAllNodes(logDirectory)) {
+          if (node.wasCut()) {
+            verdict =
+                Verdict.unknown(
+                    "the log of %s exceeded %d MiB, so its middle was dropped unchecked; log less"
+                        .formatted(node.node(), LogLimit.MAX_BYTES >> 20));
+          }
+        }
       } catch (IOException e) {
         verdict = Verdict.unknown("the logs in " + logDirectory + " cannot be read: " + e);
       }

@@ -154,6 +154,20 @@ final class NodeLogScanner {
   /**
    * Each pattern runs only on lines that have a word that it needs, which is far cheaper to find.
    */
+  String node() {
+    return node;
+  }
+
+  /** Returns whether the {@link LogLimit} has dropped a part of a log. */
+  boolean wasCut() throws IOException {
+    for (Path file : files) {
+      if (LogLimit.droppedBytes(file) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static boolean isErrorLine(String line) {
     return ((line.contains("Exception") || line.contains("Error"))
             && THROWABLE.matcher(line).find())

@@ -15,7 +15,6 @@ import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.results.ExitCode;
@@ -127,11 +126,11 @@ public final class ComparisonRunner {
   public Optional<SystemComparison> execute(Path runsDirectory)
       throws EnvironmentException, IOException {
 
-    if (rounds > 1 && !plan.variesScenarios() && canContinue()) {
+    if (rounds > 1 && !plan.variesScenarios() && !series.isInterrupted()) {
       warmUp(runsDirectory);
     }
     int plannedRounds = rounds;
-    for (int round = 1; round <= plannedRounds && canContinue(); round++) {
+    for (int round = 1; round <= plannedRounds && !series.isInterrupted(); round++) {
       executeRound(round, plannedRounds, runsDirectory);
       if (round == plannedRounds && untilConclusive) {
         plannedRounds = Math.min(MAX_ROUNDS, Math.max(plannedRounds, roundsNeeded(plannedRounds)));
@@ -145,11 +144,6 @@ public final class ComparisonRunner {
     return comparisonSoFar;
   }
 
-  /** After a simulation has hung, this JVM cannot execute any more runs. */
-  private boolean canContinue() {
-    return !series.isInterrupted() && !(environmentError instanceof Simulator.HangException);
-  }
-
   /**
    * Runs every system once. An inconclusive round is replaced whole, so that all keep the same
    * seed.
@@ -159,7 +153,7 @@ public final class ComparisonRunner {
     Seed seed = plan.seedOf(round);
     for (int attempt = 0; ; attempt++) {
       for (String system : plan.order(round)) {
-        if (!canContinue()) {
+        if (!!series.isInterrupted()) {
           return;
         }
         try {
@@ -170,7 +164,7 @@ public final class ComparisonRunner {
       }
       List<ComparedRun> roundRuns = finishedRuns.subList(first, finishedRuns.size());
       Optional<Seed> next = RunSeries.replacementSeed(seed, isReplaceable(roundRuns), attempt);
-      if (next.isEmpty() || !canContinue()) {
+      if (next.isEmpty() || !!series.isInterrupted()) {
         return;
       }
       for (ComparedRun run : roundRuns) {

@@ -8,7 +8,6 @@ import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
 import dev.faultline.harness.vary.ExperimentRunner;
@@ -341,7 +340,7 @@ public final class Confirmation {
     /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */
     @Override
     public void recordError(Build build, EnvironmentException error) throws EnvironmentException {
-      if (build.finishedRuns == 0 || error instanceof Simulator.HangException) {
+      if (build.finishedRuns == 0) {
         throw error;
       }
       if (build.isNewBuild) {

@@ -11,7 +11,6 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.util.Optional;
@@ -72,8 +71,7 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
       return new Confirmation(kind, nearby, Optional.empty(), workers, stopSignal)
           .compare(Optional.of(hunted), other, VARIATIONS, unused -> {})
           .describeBaseline(baseline);
-    } catch (Simulator.HangException e) {
-      return "not compared with " + baseline + ", because " + e.what();
+
     } catch (EnvironmentException e) {
       return "not compared with " + baseline + ", because a cluster did not start: " + e.what();
     }

@@ -95,8 +95,10 @@ public final class Hunt {
   private final Workers workers;
   private final RunSeries series = new RunSeries();
 
-  /** Completes when the hunt ends, which abandons the runs in progress. */
+  /** Completes when the hunt ends, which abandons the runs in progress; see {@link RunDeadline}. */
   private final CompletableFuture<@Nullable Void> stopSignal = new CompletableFuture<>();
+
+  private final RunDeadline deadline = new RunDeadline(stopSignal, System::nanoTime);
 
   private final Set<String> kindsComparedWithBaseline = new HashSet<>();
 
@@ -424,6 +426,7 @@ public final class Hunt {
    */
   public void stop() {
     series.interrupt();
+    deadline.abandonAll();
     stopSignal.complete(null);
   }
 
@@ -440,6 +443,7 @@ public final class Hunt {
                 storageOptions.runsDirectory(),
                 storageOptions.reproduceCommands().apply(number, options.texts()))) {
       RunRequest request = setup.request();
+      RunDeadline.Attempt attempt = deadline.begin();
       SimulationResult result =
           workers.simulate(
               storageOptions != null && request.simulatesPrograms()
@@ -449,7 +453,8 @@ public final class Hunt {
                           storageOptions.hasNewLoggedError().test(run)
                               || !(run.foundNothing() || triage(run, request).isAccepted()))
                   : SimulationTask.unstored(request),
-              stopSignal);
+              attempt.cancellation());
+      attempt.end();
       Optional<HuntedRun> run =
           toRun(number, options, result, request)
               .map(each -> classify(each, request).storedIn(result.directory(), Optional.empty()));
@@ -481,7 +486,7 @@ public final class Hunt {
     return switch (result) {
       case SimulationResult.Checked checked ->
           Optional.of(new HuntedRun(number, options.texts(), checked.run()));
-      case SimulationResult.Failed(Simulator.HangException hang, var unused) -> throw hang;
+
       case SimulationResult.Failed(WorkerLostException lost, var unused) ->
           Optional.of(HuntedRun.lost(number, options.texts(), lost));
       case SimulationResult.Failed failed ->

@@ -82,7 +82,8 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
                     RunListener.SILENT,
                     new Interruptions(),
                     null)
-                .execute());
+                .execute(),
+            new Interruptions());
     if (!captured.isDone()) {
       return Optional.empty();
     }

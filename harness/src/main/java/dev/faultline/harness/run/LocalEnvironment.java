@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.logs.ShutdownMark;
 import dev.faultline.harness.EnvironmentException;
@@ -9,6 +10,7 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.StuckRunException;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.docker.DockerCluster;
@@ -18,6 +20,7 @@ import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.RealScheduler;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.process.LocalClientLauncher;
 import dev.faultline.harness.process.LocalCommandRunner;
 import dev.faultline.harness.process.ProcessCluster;
@@ -43,6 +46,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,8 +57,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +78,9 @@ final class LocalEnvironment implements RunEnvironment {
    */
   private static final int OVERLOAD_THRESHOLD = 3;
 
+  private static final int MAX_SILENT_SECONDS = 60;
+  private static final int MAX_SILENT_SECONDS_AFTER_INTERRUPT = 5;
+
   private final RunRequest request;
   private final RunDirectory directory;
   private final RunLedger ledger;
@@ -82,6 +91,7 @@ final class LocalEnvironment implements RunEnvironment {
   private final ChaosSource chaos;
   private volatile @Nullable LocalCommandRunner localCommandRunner;
   private final RealScheduler loop;
+  private volatile @Nullable ManagedCluster cluster;
   private final ExecutorService blocking =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("faultline-blocking").factory());
@@ -111,6 +121,38 @@ final class LocalEnvironment implements RunEnvironment {
     return joinAndUnwrap(stage);
   }
 
+  /**
+   * Every step of a run has a deadline, but those need the event loop, which a plugin can block.
+   */
+  @Override
+  public <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage, Interruptions interruptions)
+      throws EnvironmentException, IOException {
+    CountDownLatch done = new CountDownLatch(1);
+    var unused = stage.whenComplete((result, failure) -> done.countDown());
+    AtomicInteger silentSeconds = new AtomicInteger();
+    while (!Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(1))) {
+      if (silentSeconds.incrementAndGet()
+          > (interruptions.isInterrupted()
+              ? MAX_SILENT_SECONDS_AFTER_INTERRUPT
+              : MAX_SILENT_SECONDS)) {
+        StuckRunException stuck =
+            new StuckRunException("the run is stuck: a task blocks its event loop");
+        ledger.retain(); // The next run removes the custom faults.
+        if (cluster != null) {
+          cluster.close();
+        }
+        throw stuck;
+      }
+      loop.post(() -> silentSeconds.set(0));
+    }
+    return Optional.of(joinAndUnwrap(stage));
+  }
+
+  @Override
+  public Optional<Path> logDirectory() {
+    return Optional.of(directory.logs());
+  }
+
   static <T> T joinAndUnwrap(CompletionStage<T> stage) throws EnvironmentException, IOException {
     try {
       return stage.toCompletableFuture().join();
@@ -119,6 +161,8 @@ final class LocalEnvironment implements RunEnvironment {
         case EnvironmentException environmentError -> throw environmentError;
         case IOException ioError -> throw ioError;
         case UserError inputError -> throw inputError;
+        case TimedCall.OverdueException overdue ->
+            throw new StuckRunException("the run is stuck: " + overdue.getMessage());
         case null, default -> throw new IllegalStateException("the run was aborted", e.getCause());
       }
     }
@@ -183,22 +227,26 @@ final class LocalEnvironment implements RunEnvironment {
       if (request.certificates().isPresent()) {
         request.certificates().get().writeClient(RunFiles.certificatesDirectory(directory));
       }
-      return switch (request.scenario().cluster().kind()) {
-        case PROCESS -> ProcessCluster.create(layout, ledger, random, events);
-        case DOCKER -> DockerCluster.create(layout, ledger, random, events);
-        case SSH ->
-            SshCluster.create(
-                layout, sshSettings(request.scenario()), needs, ledger.id(), random, events);
-        case EXISTING ->
-            ExistingCluster.of(
-                layout,
-                new KeySweeper.SystemSource(
-                    request.scenario().cluster().system(), request.scenario().cluster().plugins()),
-                request.scenario().cluster().endpoints(),
-                ledger);
-        case SIMULATED ->
-            throw new IllegalStateException("a simulated run cannot use the local environment");
-      };
+      ManagedCluster created =
+          switch (request.scenario().cluster().kind()) {
+            case PROCESS -> ProcessCluster.create(layout, ledger, random, events);
+            case DOCKER -> DockerCluster.create(layout, ledger, random, events);
+            case SSH ->
+                SshCluster.create(
+                    layout, sshSettings(request.scenario()), needs, ledger.id(), random, events);
+            case EXISTING ->
+                ExistingCluster.of(
+                    layout,
+                    new KeySweeper.SystemSource(
+                        request.scenario().cluster().system(),
+                        request.scenario().cluster().plugins()),
+                    request.scenario().cluster().endpoints(),
+                    ledger);
+            case SIMULATED ->
+                throw new IllegalStateException("a simulated run cannot use the local environment");
+          };
+      cluster = created;
+      return created;
     } catch (IOException e) {
       throw new EnvironmentException(
           String.valueOf(e.getMessage()),

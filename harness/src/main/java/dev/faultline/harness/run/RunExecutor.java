@@ -1,11 +1,14 @@
 package dev.faultline.harness.run;
 
+import com.google.common.base.Throwables;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.StuckRunException;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.lifecycle.ClusterPhase;
@@ -14,13 +17,21 @@ import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.report.CheckerSuite;
 import dev.faultline.harness.run.report.EnvironmentLimits;
 import dev.faultline.harness.run.report.ExecutionCheck;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.compare.MetricsCollector;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +46,9 @@ record RunExecutor(
     Interruptions interruptions,
     @Nullable MetricsCollector metrics,
     Optional<CompletableFuture<?>> cancellation) {
+
+  private static final String STACKS_FILE = "stacks.txt";
+  private static final Duration CHECK_TIME_AFTER_INTERRUPT = Duration.ofSeconds(2);
 
   /** Supplies the history and the logs, once the cluster has stopped. */
   interface RecordingSource {
@@ -52,11 +66,9 @@ record RunExecutor(
       RunEnvironment environment, Callable<Recorder> recorder, RecordingSource source)
       throws EnvironmentException, IOException {
     Optional<ClusterPhase.Result> cluster;
-    try (environment) {
-      cluster =
-          environment.awaitUnlessAbandoned(
-              new ClusterPhase(request, environment, recorder, listener, interruptions, metrics)
-                  .execute());
+    try (environment;
+        LogLimiter unused = new LogLimiter(environment.logDirectory())) {
+      cluster = runCluster(environment, recorder);
     } finally {
       listener.ended();
     }
@@ -77,22 +89,81 @@ record RunExecutor(
     return checked.map(results -> new RunRecord(history, results, cluster.get()));
   }
 
+  /** A stuck run ends where it is: its history so far is checked, and its stacks are stored. */
+  private Optional<ClusterPhase.Result> runCluster(
+      RunEnvironment environment, Callable<Recorder> recorder)
+      throws EnvironmentException, IOException {
+    AtomicReference<@Nullable Recorder> opened = new AtomicReference<>();
+    Callable<Recorder> history =
+        () -> {
+          Recorder created = recorder.call();
+          opened.set(created);
+          return created;
+        };
+    try {
+      return environment.awaitUnlessAbandoned(
+          new ClusterPhase(request, environment, history, listener, interruptions, metrics)
+              .execute(),
+          interruptions);
+    } catch (StuckRunException e) {
+      Optional<Path> logs = environment.logDirectory();
+      if (logs.isPresent()) {
+        Files.writeString(Files.createDirectories(logs.get()).resolve(STACKS_FILE), e.stacks());
+      }
+      interruptions.abort(Cause.UNFINISHED, e.what() + "; the stacks are in logs/" + STACKS_FILE);
+      try {
+        Recorder open = opened.get();
+        (open == null ? recorder.call() : open).close();
+      } catch (Exception failure) {
+        throw new IOException("cannot write the history of a stuck run", failure);
+      }
+      return Optional.of(
+          new ClusterPhase.Result(
+              RunReport.errorTable(request.system()),
+              Optional.empty(),
+              environment.health(),
+              List.of(),
+              List.of(),
+              List.of()));
+    }
+  }
+
   private Optional<List<CheckResult>> checkUnlessCancelled(
       Recording recording, ExecutionCheck execution) {
     Checker checker = request.workload().checker();
-    if (cancellation.isEmpty()) {
-      return Optional.of(CheckerSuite.of(checker, request.scenario()).check(recording, execution));
-    }
     // A hunt already executes one run per core, so more threads would only add overhead.
     CheckerSuite checkers =
         CheckerSuite.of(
-            checker instanceof LinearizabilityChecker search ? search.withThreads(1) : checker,
+            cancellation.isPresent() && checker instanceof LinearizabilityChecker search
+                ? search.withThreads(1)
+                : checker,
             request.scenario());
     CompletableFuture<List<CheckResult>> results =
         CompletableFuture.supplyAsync(
             () -> checkers.check(recording, execution),
             task -> Thread.ofPlatform().daemon().name("checking").start(task));
-    CompletableFuture.anyOf(results, cancellation.get()).join();
-    return results.isDone() ? Optional.of(results.join()) : Optional.empty();
+    CompletableFuture<?> stop =
+        cancellation.orElseGet(() ->
+            interruptions
+                .interrupted()
+                .handleAsync(
+                    (unused, unused2) -> true,
+                    CompletableFuture.delayedExecutor(
+                        CHECK_TIME_AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS)));
+    CompletableFuture.anyOf(results.exceptionally(unused -> List.of()), stop).join();
+    if (results.isDone()) {
+      try {
+        return Optional.of(results.join());
+      } catch (CompletionException e) {
+        Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+        throw e;
+      }
+    }
+    // The result of an interrupted run is still stored, so that 'analyze' can finish the check.
+    return cancellation.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            new CheckerSuite(checkers.workloadChecker(), checkers.generalCheckers(), Duration.ZERO)
+                .check(recording, execution));
   }
 }

@@ -5,19 +5,24 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.StuckRunException;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.health.LogTail;
+import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.load.HealthCommandRunner;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.simulation.DiskSettings;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -40,7 +45,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +59,7 @@ final class SimulatedEnvironment implements RunEnvironment {
   private final CompletableFuture<?> cancellation;
   private final Simulator simulator;
   private final VirtualScheduler scheduler = new VirtualScheduler();
+  private final SimulationLoop loop;
 
   /** The most recently created cluster; empty until there is one. */
   private volatile Optional<VirtualCluster> cluster = Optional.empty();
@@ -82,6 +87,7 @@ final class SimulatedEnvironment implements RunEnvironment {
     this.logs = logs;
     this.cancellation = cancellation;
     this.simulator = request.simulator().orElseThrow();
+    this.loop = simulator.newLoop(scheduler, () -> cluster);
     request.resolveImages(); // On the event loop, unpacking would look like a hang.
   }
 
@@ -98,40 +104,70 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   @Override
   public <T> T await(CompletionStage<T> stage) throws EnvironmentException, IOException {
-    runUntil(stage.toCompletableFuture()::isDone);
+    loop.runUntil(stage.toCompletableFuture()::isDone, () -> false);
     return LocalEnvironment.joinAndUnwrap(stage);
   }
 
   /**
-   * Blocks until {@code stage} completes or the run is abandoned. An abandoned run's cluster is
-   * closed immediately, because an orderly shutdown would take as long as the rest of the run.
+   * Blocks until {@code stage} completes or the run is abandoned. The cluster of an abandoned or
+   * stuck run is closed immediately, because an orderly shutdown would take as long as the rest of
+   * the run.
    */
   @Override
-  public <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage)
+  public <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage, Interruptions interruptions)
       throws EnvironmentException, IOException {
     CompletableFuture<T> future = stage.toCompletableFuture();
-    runUntil(() -> future.isDone() || cancellation.isDone());
+    try {
+      loop.runUntil(
+          () -> future.isDone() || cancellation.isDone(),
+          () -> cancellation.isDone() || interruptions.isInterrupted());
+    } catch (StuckRunException e) {
+      if (!cancellation.isDone()) {
+        closeCluster(Optional.of(e));
+        throw e;
+      }
+    }
     if (future.isDone()) {
       return Optional.of(LocalEnvironment.joinAndUnwrap(stage));
     }
-    CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    scheduler.post(() -> { // The cluster is confined to the scheduler.
-      try {
-        if (cluster.isPresent()) {
-          cluster.get().close();
-        }
-        closed.complete(true);
-      } catch (IOException e) {
-        closed.completeExceptionally(e);
-      }
-    });
-    runUntil(closed::isDone);
-    var unused = LocalEnvironment.joinAndUnwrap(closed);
+    closeCluster(Optional.empty());
     return Optional.empty();
   }
 
-  private void runUntil(BooleanSupplier isDone) throws EnvironmentException {
-    simulator.runUntil(scheduler, () -> cluster, isDone);
+  /**
+   * Adds the nodes' stacks to {@code stuck}, and closes the cluster. If the event loop is stuck,
+   * only the end of this JVM can.
+   */
+  private void closeCluster(Optional<StuckRunException> stuck)
+      throws EnvironmentException, IOException {
+    if (!loop.hasAbandonedTask() && cluster.isPresent()) {
+      CompletableFuture<Boolean> closed = new CompletableFuture<>();
+      scheduler.post(() -> {
+        try (VirtualCluster live = cluster()) {
+          for (String node : stuck.isPresent() ? live.nodes().reversed() : List.<String>of()) {
+            for (NodeSnapshot.ThreadStack thread : live.snapshot(node, null).threads().reversed()) {
+              stuck.get().addStack(node + ": " + thread.title(), thread.frames());
+            }
+          }
+        } catch (IOException e) {
+          closed.completeExceptionally(e);
+        }
+        closed.complete(true);
+      });
+      try {
+        var unused = await(closed);
+      } catch (StuckRunException unused) {
+        // The run's own reason is reported.
+      }
+    }
+    if (loop.hasAbandonedTask() && simulator.runsPrograms()) {
+      WorkerPool.retireThisJvm();
+    }
+  }
+
+  @Override
+  public Optional<Path> logDirectory() {
+    return logs.equals(Path.of("")) ? Optional.empty() : Optional.of(logs);
   }
 
   @Override
@@ -324,7 +360,7 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   @Override
   public Map<RunMetric, Double> performanceMetrics(History history) {
-    return RunMetrics.of(history, cluster.orElseThrow().workStats());
+    return cluster.map(live -> RunMetrics.of(history, live.workStats())).orElse(Map.of());
   }
 
   /**

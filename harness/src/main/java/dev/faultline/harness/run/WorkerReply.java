@@ -3,7 +3,6 @@ package dev.faultline.harness.run;
 import com.google.common.base.Throwables;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.simulation.Simulator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -28,7 +27,6 @@ record WorkerReply(
 
   /** The types of exception that callers or exit codes distinguish. */
   enum ErrorKind {
-    HANG,
     ENVIRONMENT,
     INPUT,
     IO,
@@ -39,7 +37,6 @@ record WorkerReply(
   record RemoteError(ErrorKind kind, String subject, String detail) {
     static RemoteError of(Exception error) {
       return switch (error) {
-        case Simulator.HangException e -> new RemoteError(ErrorKind.HANG, e.what(), e.remedy());
         case EnvironmentException e -> new RemoteError(ErrorKind.ENVIRONMENT, e.what(), e.remedy());
         case UserError e when e.getCause() instanceof EnvironmentException cause -> of(cause);
         case UserError e -> new RemoteError(ErrorKind.INPUT, e.location(), e.problem());
@@ -54,7 +51,6 @@ record WorkerReply(
     /** Returns the exception if it concerns the environment, and otherwise throws it. */
     EnvironmentException restore() throws IOException {
       return switch (kind) {
-        case HANG -> new Simulator.HangException(subject, detail);
         case ENVIRONMENT -> new EnvironmentException(subject, detail);
         case INPUT -> throw new UserError(subject, detail);
         case IO -> throw new IOException(subject);

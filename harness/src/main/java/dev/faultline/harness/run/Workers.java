@@ -6,7 +6,6 @@ import dev.faultline.harness.run.worker.WorkerCount;
 import dev.faultline.harness.run.worker.WorkerLauncher;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.run.worker.WorkerPool;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import java.io.Closeable;
@@ -139,15 +138,11 @@ public final class Workers implements Closeable {
                 .takeChanges()
                 .forEach((name, ran) -> methodCoverage.merge(name, ran, Boolean::logicalOr));
           }
-          if (result instanceof SimulationResult.Failed failed) {
-            if (failed.cause() instanceof WorkerLostException lost) {
-              warnings.accept(
-                  "the run with seed %s was lost: %s"
-                      .formatted(task.request().scenario().seed(), lost.getMessage()));
-              lease.retire();
-            } else if (failed.cause() instanceof Simulator.HangException) {
-              lease.retire();
-            }
+          if (result instanceof SimulationResult.Failed(WorkerLostException lost, var unused)) {
+            warnings.accept(
+                "the run with seed %s was lost: %s"
+                    .formatted(task.request().scenario().seed(), lost.getMessage()));
+            lease.retire();
           }
           return result;
         });
@@ -168,7 +163,7 @@ public final class Workers implements Closeable {
           pool.guardLocalRuns();
         }
         return task.execute(lease);
-      } catch (IOException | Simulator.HangException | WorkerLostException | RuntimeException e) {
+      } catch (IOException | WorkerLostException | RuntimeException e) {
         lease.retire();
         throw e;
       } finally {

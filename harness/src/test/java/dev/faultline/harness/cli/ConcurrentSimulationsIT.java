@@ -2,12 +2,14 @@ package dev.faultline.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,5 +91,21 @@ class ConcurrentSimulationsIT {
             .hasSameTextualContentAs(directory.resolve("a/" + kind + "/latest/" + file));
       }
     }
+  }
+
+  @Test
+  void theResultSaysIfTheHostCannotTrapRdtsc() throws Exception {
+    Path project = directory.resolve("a");
+    List<String> command = new ArrayList<>(List.of(project + "/ignore-tsc"));
+    command.addAll(HarnessProcess.JVM);
+    command.addAll(List.of("run", "--cluster=simulated", "--seed=1", "--out=" + project + "/tsc"));
+    command.add(
+        "--system=" + new LoopingStore(false, "open", 0, 0, false).writeSystemFile(project));
+
+    Process run = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+    assertThat(new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .containsIgnoringWhitespaces(
+            "may not be reproducible from its seed: n1: this host ignores PR_SET_TSC");
   }
 }

@@ -29,12 +29,12 @@ record LoopingStore(
     assumeTrue(
         System.getProperty("os.arch").equals("amd64")
             && Files.isExecutable(Path.of("/usr/bin/cc")));
-    for (String name : List.of("store.c", "LoopingStore.java", "describe.sh")) {
+    for (String name : List.of("store.c", "LoopingStore.java", "describe.sh", "ignore-tsc.c")) {
       Files.write(
           directory.resolve(name), Resources.toByteArray(Resources.getResource("looping/" + name)));
     }
     String script =
-        "chmod +x describe.sh && cc -w -g -pthread -o store store.c && \"$0\" -J-XX:TieredStopAtLevel=1 -d classes LoopingStore.java";
+        "chmod +x describe.sh && cc -o ignore-tsc ignore-tsc.c && cc -w -g -pthread -o store store.c && \"$0\" -J-XX:TieredStopAtLevel=1 -d classes LoopingStore.java";
     Process compilers =
         new ProcessBuilder("sh", "-c", script, System.getProperty("java.home") + "/bin/javac")
             .directory(directory.toFile())

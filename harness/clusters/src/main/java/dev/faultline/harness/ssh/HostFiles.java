@@ -1,5 +1,6 @@
 package dev.faultline.harness.ssh;
 
+import dev.faultline.checkers.logs.LogLimit;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.results.text.FullDisk;
 import java.io.ByteArrayInputStream;
@@ -100,7 +101,12 @@ record HostFiles(SshCommand ssh, String directory, String name) {
   RemoteTail follow(String file, Path copy) throws IOException {
     Files.write(copy, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     List<String> command =
-        List.of("tail", "-c", "+" + (Files.size(copy) + 1), "-f", directory + "/" + file);
+        List.of(
+            "tail",
+            "-c",
+            "+" + (Files.size(copy) + LogLimit.droppedBytes(copy) + 1),
+            "-f",
+            directory + "/" + file);
     Process tail = helperProcessBuilder(command, " 2>/dev/null").start();
     return new RemoteTail(
         tail, Thread.ofPlatform().daemon().name("ssh-tail").start(() -> appendOutput(tail, copy)));

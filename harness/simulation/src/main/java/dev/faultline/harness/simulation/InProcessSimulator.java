@@ -2,7 +2,6 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.loop.WatchdogLoop;
 import dev.faultline.harness.system.Narrator;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The simulator for a system that is written for simulation. Its nodes run on the event loop. */
@@ -69,14 +67,11 @@ public record InProcessSimulator(SimulatedSystem system, SystemOptions options)
   }
 
   @Override
-  public void runUntil(
-      VirtualScheduler scheduler,
-      Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isDone) {
-    new WatchdogLoop(
-            scheduler,
-            MAX_EVENT_TIME,
-            trace -> cluster.get().flatMap(live -> live.failHungNode(trace)))
-        .runUntil(isDone);
+  public SimulationLoop newLoop(
+      VirtualScheduler scheduler, Supplier<Optional<VirtualCluster>> cluster) {
+    return new SimulationLoop(
+        scheduler,
+        MAX_EVENT_TIME,
+        trace -> cluster.get().flatMap(live -> live.failHungNode(trace)));
   }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,17 +16,6 @@ import java.util.function.Supplier;
  * choice is made once, when a run is prepared. Instances are immutable.
  */
 public interface Simulator {
-
-  /** Thrown if a node's thread never yields. The JVM cannot execute further runs afterwards. */
-  final class HangException extends EnvironmentException {
-
-    private static final long serialVersionUID = 1;
-
-    /** Creates an exception from a description of the hang and a suggested remedy. */
-    public HangException(String message, String remedy) {
-      super(message, remedy);
-    }
-  }
 
   /** Returns this simulator's entry in the capability table. */
   Platform platform();
@@ -70,14 +58,9 @@ public interface Simulator {
       throws EnvironmentException, IOException;
 
   /**
-   * Runs the event loop until {@code isDone} returns true. An exception from a task is rethrown.
+   * Creates the event loop of a run.
    *
    * @param cluster supplies the run's cluster, once it exists; called from any thread
-   * @throws EnvironmentException if the run cannot continue, for example because it hangs
    */
-  void runUntil(
-      VirtualScheduler scheduler,
-      Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isDone)
-      throws EnvironmentException;
+  SimulationLoop newLoop(VirtualScheduler scheduler, Supplier<Optional<VirtualCluster>> cluster);
 }

@@ -165,10 +165,10 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   /**
-   * Takes the stacks of a node's threads, and writes its core files into {@code directory}. The run
-   * should not continue afterwards.
+   * Takes the stacks of a node's threads, and writes its core files into {@code directory}, unless
+   * that is null. The run should not continue afterwards.
    */
-  public NodeSnapshot snapshot(String node, Path directory) throws IOException {
+  public NodeSnapshot snapshot(String node, @Nullable Path directory) throws IOException {
     return NodeSnapshot.EMPTY;
   }
 

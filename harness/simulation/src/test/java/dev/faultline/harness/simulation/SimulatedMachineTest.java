@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.loop.WatchdogLoop;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedConnection;
@@ -118,8 +117,8 @@ class SimulatedMachineTest {
     machine("n1").send("n2", "loop", 1);
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n2").send("n1", "of the dead", 1));
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n1").send("n1", "go on", 1));
-    new WatchdogLoop(scheduler, Duration.ofMillis(100), cluster::failHungNode)
-        .runUntil(() -> !heard.isEmpty());
+    new SimulationLoop(scheduler, Duration.ofMillis(100), cluster::failHungNode)
+        .runUntil(() -> !heard.isEmpty(), () -> false);
     tested.countDown();
     looping.get().join();
     scheduler.runFor(A_WHILE);

@@ -1,9 +1,10 @@
 package dev.faultline.harness.run.health;
 
+import com.google.common.io.ByteSource;
+import com.google.common.io.MoreFiles;
 import dev.faultline.checkers.logs.CrashMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,9 @@ public record LogTail(String location, Optional<String> cause, List<String> tail
 
   private static final int MAX_LINES = 40;
 
+  /** How much is read of a log's beginning, and of its end. */
+  private static final long MAX_BYTES = 16 << 20;
+
   /** Matches a logged or printed Java exception and its message. */
   private static final Pattern EXCEPTION =
       Pattern.compile("(?<what>([\\w$]+\\.)+[A-Z][\\w$]*(Exception|Error)\\b(: .*)?)");
@@ -38,9 +42,13 @@ public record LogTail(String location, Optional<String> cause, List<String> tail
   public static LogTail read(Path directory) {
     try {
       // The truncated last line of a killed process may not be valid UTF-8.
+      ByteSource log = MoreFiles.asByteSource(directory.resolve("node.log"));
+      long end = Math.max(MAX_BYTES, log.size() - MAX_BYTES);
       return of(
           directory.toString(),
-          Files.readAllLines(directory.resolve("node.log"), StandardCharsets.ISO_8859_1));
+          ByteSource.concat(log.slice(0, MAX_BYTES), log.slice(end, MAX_BYTES))
+              .asCharSource(StandardCharsets.ISO_8859_1)
+              .readLines());
     } catch (IOException unused) {
       return of(directory.toString(), List.of());
     }

@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.StuckRunException;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
@@ -41,8 +42,12 @@ public interface RunEnvironment extends AutoCloseable {
 
   /**
    * Like {@link #await}, but returns empty if the run is abandoned, which only a simulation can be.
+   *
+   * @throws StuckRunException if the run cannot end, or does not end soon after an interruption;
+   *     the cluster has then been stopped
    */
-  default <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage)
+  default <T> Optional<T> awaitUnlessAbandoned(
+      CompletionStage<T> stage, Interruptions interruptions)
       throws EnvironmentException, IOException {
     return Optional.of(await(stage));
   }
@@ -95,6 +100,9 @@ public interface RunEnvironment extends AutoCloseable {
   default boolean isEvidenceOfBug(NodeExit startupExit) {
     return false;
   }
+
+  /** Returns the parent of the nodes' log directories; empty if the run keeps no logs. */
+  Optional<Path> logDirectory();
 
   /** Returns the log of {@code node} in the most recently created cluster. */
   LogTail log(String node);

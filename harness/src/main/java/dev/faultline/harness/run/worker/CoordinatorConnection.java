@@ -82,6 +82,9 @@ public final class CoordinatorConnection {
       } finally {
         idle.release();
       }
+      if (WorkerPool.isThisJvmRetired()) {
+        send(WorkerSignal.RETIRED);
+      }
       send(WorkerSignal.DONE);
     }
   }
@@ -121,7 +124,7 @@ public final class CoordinatorConnection {
       }
       case STORE, DISCARD -> latest.shouldStore.complete(signal == WorkerSignal.STORE);
       case CANCEL -> latest.cancel();
-      case READY, FORMER_NAME, FOUND, DONE ->
+      case READY, FORMER_NAME, FOUND, RETIRED, DONE ->
           throw new IllegalStateException("only workers send " + signal);
     }
   }

@@ -24,6 +24,8 @@ public final class WorkerPool implements Closeable {
   /** A patched JVM also keeps each system's classes. Two builds often take turns. */
   private static final int MAX_PATCHED_SYSTEMS = 2;
 
+  private static volatile boolean isThisJvmRetired;
+
   private final WorkerLauncher launcher;
   private final boolean isThisJvmPatched =
       PatchedJvm.find().filter(PatchedJvm::isThisJvmPatched).isPresent();
@@ -37,7 +39,7 @@ public final class WorkerPool implements Closeable {
   /** A worker process, and the system of each run that it has executed. */
   private record Worker(WorkerProcess process, boolean isPatched, List<String> systems) {
     boolean accepts(String system, boolean needsPatch) {
-      return process.isAlive()
+      return process.isUsable()
           && isPatched == needsPatch
           && (!isPatched
               || (systems.size() < MAX_PATCHED_RUNS
@@ -49,6 +51,17 @@ public final class WorkerPool implements Closeable {
   /** Creates a pool for one run at a time. */
   public WorkerPool(WorkerLauncher launcher) {
     this.launcher = launcher;
+  }
+
+  /**
+   * Keeps all later runs out of this JVM, because a thread is stuck in the task of a simulation.
+   */
+  public static void retireThisJvm() {
+    isThisJvmRetired = true;
+  }
+
+  static boolean isThisJvmRetired() {
+    return isThisJvmRetired;
   }
 
   /** Returns the number of runs that may execute at once. */
@@ -82,6 +95,7 @@ public final class WorkerPool implements Closeable {
         // share the JDK's locks with simulated threads.
         lease.isLocal =
             isThisJvmUsable
+                && !isThisJvmRetired
                 && !lease.needsPatch
                 && !(isThisJvmPatched && size > 1)
                 && active.stream().noneMatch(other -> other.isLocal);
@@ -159,7 +173,10 @@ public final class WorkerPool implements Closeable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
+      if (worker != null && !worker.process.isUsable()) {
+        retire(); // Its stuck thread would use a core.
+      }
       synchronized (WorkerPool.this) {
         active.remove(this);
         if (worker != null) {

@@ -43,6 +43,7 @@ public final class WorkerProcess implements Closeable {
   private final PrintWriter input;
   private final Queue<String> lastOutput = EvictingQueue.create(MAX_OUTPUT_LINES);
   private boolean isReady;
+  private boolean isRetired;
 
   /** Decides whether the worker stores a run that has a finding. */
   public interface StoreDecision {
@@ -89,8 +90,8 @@ public final class WorkerProcess implements Closeable {
     return directory;
   }
 
-  boolean isAlive() {
-    return process.isAlive();
+  boolean isUsable() {
+    return process.isAlive() && !isRetired;
   }
 
   /**
@@ -117,6 +118,7 @@ public final class WorkerProcess implements Closeable {
           case FOUND -> send(decision.shouldStore() ? WorkerSignal.STORE : WorkerSignal.DISCARD);
           case FORMER_NAME -> WorkerSignal.readPair(line, FormerNames::add);
           case READY -> isReady = true;
+          case RETIRED -> isRetired = true;
           case null, default -> {
             LOG.warn("worker {}: {}", process.pid(), line);
             lastOutput.add(line);
@@ -182,7 +184,7 @@ public final class WorkerProcess implements Closeable {
   /** Ends the worker and deletes its files. Idempotent. */
   @Override
   public void close() throws IOException {
-    if (awaitExit() != 0) {
+    if (awaitExit() != 0 || isRetired) {
       ScratchFolder.sweepAbandoned();
     }
     output.close();

@@ -27,6 +27,9 @@ public enum WorkerSignal {
   DISCARD,
   /** To the worker: abandon the run. */
   CANCEL,
+
+  /** The worker cannot execute another job after this one. */
+  RETIRED,
   /** From the worker: its reply is in the shared directory. */
   DONE;
 

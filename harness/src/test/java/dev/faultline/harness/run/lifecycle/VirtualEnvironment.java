@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -61,6 +62,11 @@ final class VirtualEnvironment implements RunEnvironment {
   @Override
   public ManagedCluster createCluster(ClusterEvents events) {
     return clusters.apply(scheduler, events);
+  }
+
+  @Override
+  public Optional<Path> logDirectory() {
+    return Optional.empty();
   }
 
   @Override

@@ -25,6 +25,9 @@ import org.HdrHistogram.Histogram;
  */
 public final class RealScheduler implements Scheduler, AutoCloseable {
 
+  /** How long {@link #close} waits for a task, which may be stuck. */
+  private static final Duration MAX_CLOSE_TIME = Duration.ofSeconds(2);
+
   private static final long HEARTBEAT_NANOS = Duration.ofMillis(10).toNanos();
   private static final long MAX_LATENESS_NANOS = Duration.ofHours(1).toNanos();
 
@@ -116,7 +119,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
       post(() -> {});
     }
     if (!isLoopThread()) {
-      Uninterruptibles.joinUninterruptibly(thread);
+      Uninterruptibles.joinUninterruptibly(thread, MAX_CLOSE_TIME);
     }
   }
 

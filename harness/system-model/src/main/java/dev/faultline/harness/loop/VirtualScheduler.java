@@ -71,14 +71,19 @@ public final class VirtualScheduler implements Scheduler {
    * Abandons {@code thread}, which is stuck in a task, so that another thread can run the loop. If
    * the stuck thread does continue, its next call to this scheduler throws.
    */
-  void abandonThread(Thread thread) {
+  public void abandonThread(Thread thread) {
     List<Thread> all = new ArrayList<>(abandonedThreads);
     all.add(thread);
     abandonedThreads = List.copyOf(all);
   }
 
+  /** Returns whether {@link #abandonThread} was called for {@code thread}. */
+  public boolean isAbandoned(Thread thread) {
+    return abandonedThreads.contains(thread);
+  }
+
   private void rejectAbandonedThread() {
-    if (!abandonedThreads.isEmpty() && abandonedThreads.contains(Thread.currentThread())) {
+    if (!abandonedThreads.isEmpty() && isAbandoned(Thread.currentThread())) {
       throw new IllegalStateException("the event loop is now run by another thread");
     }
   }

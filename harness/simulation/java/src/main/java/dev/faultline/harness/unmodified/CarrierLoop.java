@@ -1,6 +1,7 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.programs.ProgramLoop;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
@@ -9,7 +10,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -28,8 +28,8 @@ final class CarrierLoop extends ProgramLoop {
   private static final Pattern INPUT_CLASS =
       Pattern.compile("java\\.(io|lang)\\.[\\w$]*(Reader|InputStream)");
 
-  CarrierLoop(VirtualScheduler scheduler, BooleanSupplier isDone) {
-    super(scheduler, isDone);
+  CarrierLoop(VirtualScheduler scheduler) {
+    super(scheduler);
   }
 
   /**
@@ -111,7 +111,7 @@ final class CarrierLoop extends ProgramLoop {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null
           && !frame.getClassName().startsWith(CarrierLoop.class.getPackageName())
-          && !frame.getClassName().startsWith(ProgramLoop.class.getPackageName())) {
+          && !frame.getClassName().startsWith(SimulationLoop.class.getPackageName())) {
         return frame.toString();
       }
     }

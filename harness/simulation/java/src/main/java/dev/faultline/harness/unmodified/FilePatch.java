@@ -89,6 +89,9 @@ final class FilePatch {
       # The JDK remembers one folder for temporary files; each process has its own.
       RETURNS_IF_NON_NULL java.io.File$TempDirectory.location() temporaryFolder
       REPLACES_ARGUMENT java.nio.file.TempFileHelper.create(Path,String,String,boolean,FileAttribute[]) temporaryFolderOr 0
+      # Calls that take virtual time if a node makes them in a loop.
+      NOTIFIES java.io.File.isInvalid() chargeCall
+      NOTIFIES sun.nio.fs.UnixNativeDispatcher.copyToNativeBuffer(UnixPath) chargeCall
       # Real paths, which depend on the other simulations on the host.
       RETURNS_IF_NON_NULL java.io.UnixFileSystem.canonicalize(String) canonicalPath 1
       RETURNS_IF_NON_NULL sun.nio.fs.UnixPath.toRealPath(LinkOption[]) realPath 0 1

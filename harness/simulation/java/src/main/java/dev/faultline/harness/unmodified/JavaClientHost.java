@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
@@ -38,7 +39,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +62,8 @@ final class JavaClientHost extends ClientHost {
         }
 
         @Override
-        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone)
-            throws EnvironmentException {
-          new CarrierLoop(scheduler, isDone).runToEnd();
+        public SimulationLoop newLoop(VirtualScheduler scheduler) {
+          return new CarrierLoop(scheduler);
         }
       };
 

@@ -26,6 +26,7 @@ import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.kernel.UdpSocket;
+import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Kernel;
 import java.io.FileDescriptor;
@@ -355,6 +356,9 @@ final class JavaKernel implements Kernel {
       return UNAVAILABLE;
     }
     check(count);
+    if (count > 0 && from instanceof NetworkSocket && Hooks.isSimulated()) {
+      JavaThreadScheduler.current().process().backoff().onNetworkRead();
+    }
     NativeMemory.write(address, data.array(), 0, count);
     return count == 0 && length > 0 ? -1 : count;
   }

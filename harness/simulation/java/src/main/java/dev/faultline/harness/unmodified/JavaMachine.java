@@ -190,7 +190,7 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
-  public NodeSnapshot snapshot(Path directory) {
+  public NodeSnapshot snapshot(@Nullable Path directory) {
     List<NodeSnapshot.ThreadStack> stacks = new ArrayList<>();
     for (Thread each : process == null ? List.<Thread>of() : process.threads().live()) {
       stacks.add(

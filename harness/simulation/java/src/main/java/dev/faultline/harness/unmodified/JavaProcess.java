@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.kernel.DescriptorOwner;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.programs.ScratchPaths;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.ProgramOutput;
@@ -80,6 +81,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   private final PrintStream output;
   private final IntConsumer onExit;
   private final List<Runnable> tasksAwaitingResume = new ArrayList<>();
+  private final BusyNodeBackoff backoff = new BusyNodeBackoff(this::logDifference);
   private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> reportedDifferences = new LinkedHashSet<>();
@@ -182,6 +184,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
 
   @Nullable JavaDisk disk() {
     return disk;
+  }
+
+  BusyNodeBackoff backoff() {
+    return backoff;
   }
 
   SimulatedClock clock() {

@@ -5,6 +5,7 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -78,11 +78,8 @@ record JavaSimulator(SystemDescription system, SystemOptions options) implements
   }
 
   @Override
-  public void runUntil(
-      VirtualScheduler scheduler,
-      Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isDone)
-      throws EnvironmentException {
-    JavaClientHost.PROVIDER.runUntil(scheduler, isDone);
+  public SimulationLoop newLoop(
+      VirtualScheduler scheduler, Supplier<Optional<VirtualCluster>> cluster) {
+    return new CarrierLoop(scheduler);
   }
 }

@@ -5,6 +5,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
@@ -49,6 +50,9 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
    * one nanosecond.
    */
   private static final int MAX_STEPS = 100_000;
+
+  /** The steps that make one unit of work for the {@link BusyNodeBackoff}. */
+  private static final int STEPS_PER_WORK = 1_000;
 
   private static final long FIRST_THREAD_ID = 1_000_000;
 
@@ -103,6 +107,10 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   /** The probability of preemption at each step. */
   private double preemptionProbability;
 
+  /** The step budget of the current slice, and whether the thread has used it up. */
+  private int sliceSteps;
+
+  private boolean isPreempted;
   private int threadCount;
   private long lastThreadId = FIRST_THREAD_ID;
 
@@ -172,6 +180,9 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
 
     /** The duration of the stall that begins when this thread yields, or 0 for none. */
     long stallNanos;
+
+    /** How long the {@link BusyNodeBackoff} delays this thread's next slice. */
+    long backoffNanos;
 
     /** The saved value of {@link Statics#noPreemptionDepth} while this thread is not running. */
     int savedNoPreemptionDepth;
@@ -296,7 +307,8 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
         preemptionProbability == 0
             ? MAX_STEPS
             : 1 + random.nextInt((int) Math.min(MAX_STEPS, 2 / preemptionProbability));
-    return threadStalls.beginSlice(maxSteps, now());
+    sliceSteps = threadStalls.beginSlice(maxSteps, now());
+    return sliceSteps;
   }
 
   @Override
@@ -304,7 +316,9 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   public void maybePreempt() {
     long stallNanos = Statics.noPreemptionDepth == 0 ? threadStalls.takeStallNanos(now()) : 0;
     threadStalls.endSlice(0);
-    if (preemptionProbability == 0 && stallNanos == 0) {
+    isPreempted = true;
+    charge(sliceSteps / STEPS_PER_WORK);
+    if (preemptionProbability == 0 && stallNanos == 0 && running().backoffNanos == 0) {
       clockReadNanos += MAX_STEPS; // Lets time advance for a thread that busy-waits.
     }
     Statics.setStepBudget(stepBudget(process())); // In case a native frame prevents the yield.
@@ -323,9 +337,33 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     }
   }
 
+  @Override
+  public void chargeFileCall() {
+    // Classes are loaded only in the first run of a JVM.
+    if (running != null
+        && Statics.classLoaderDepth == 0
+        && Statics.noPreemptionDepth == 0
+        && charge(BusyNodeBackoff.FAILED_CALL)) {
+      sliceSteps = 0;
+      Statics.setStepBudget(0);
+    }
+  }
+
+  /**
+   * Counts work of the running thread, and returns whether it must be delayed. Clients never are.
+   */
+  private boolean charge(int work) {
+    SimulatedThread thread = running();
+    if (thread.process.disk() != null) {
+      thread.backoffNanos += thread.process.backoff().charge(work, now());
+    }
+    return thread.backoffNanos > 0;
+  }
+
   private void beginSlice(SimulatedThread next) {
     emitThreadRanEvent(next);
     running = next;
+    isPreempted = false;
     Statics.process = next.process.slot();
     Statics.noPreemptionDepth = next.savedNoPreemptionDepth;
     Statics.classLoaderDepth = next.savedClassLoaderDepth;
@@ -337,6 +375,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
    * observed.
    */
   private void endSlice() {
+    charge(isPreempted ? 0 : 1);
     busyUntilNanos = now();
     clockReadNanos = 0;
     threadStalls.endSlice(
@@ -375,6 +414,11 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
       next.process.whenResumed(() -> makeRunnable(next));
       return;
     }
+    if (next.backoffNanos > 0) {
+      scheduler.at(now() + next.backoffNanos, () -> makeRunnable(next));
+      next.backoffNanos = 0;
+      return;
+    }
     if (next.pinnedTo != null) {
       resumeOnCarrier(next, next.pinnedTo);
       return;
@@ -402,6 +446,18 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
     }
     unblockMonitorWaiters();
     wakePinnedThreads();
+    if (!hasRunnableThread(next.process)) {
+      next.process.backoff().onIdle(now());
+    }
+  }
+
+  private boolean hasRunnableThread(JavaProcess process) {
+    for (SimulatedThread each : runQueue) {
+      if (each.process == process) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -241,6 +242,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
     }
 
     private OutputStream currentTarget() {
+      FileHooks.chargeCall();
       return Hooks.isSimulated() ? JavaThreadScheduler.current().process().output() : realStream;
     }
 

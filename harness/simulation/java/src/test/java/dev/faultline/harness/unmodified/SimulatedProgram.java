@@ -205,7 +205,7 @@ final class SimulatedProgram {
         throw new IllegalStateException(e);
       }
     });
-    simulator.runUntil(scheduler, Optional::empty, () -> alive.get() == 0);
+    simulator.newLoop(scheduler, Optional::empty).runUntil(() -> alive.get() == 0, () -> false);
     made.get().close();
   }
 

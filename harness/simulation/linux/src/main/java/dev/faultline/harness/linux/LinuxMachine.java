@@ -334,8 +334,8 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
-  public NodeSnapshot snapshot(Path directory) throws IOException {
-    if (program instanceof InstalledContainer container) {
+  public NodeSnapshot snapshot(@Nullable Path directory) throws IOException {
+    if (program instanceof InstalledContainer container && directory != null) {
       container.copyOtherFiles(directory.resolve(NodeSnapshot.CONTAINER));
     }
     return node == null

@@ -5,6 +5,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 
@@ -51,8 +51,8 @@ public abstract class ClientHost implements AutoCloseable {
     ClientHost create(SystemDescription system, SimulationContext context)
         throws EnvironmentException;
 
-    /** Runs the event loop; see {@link ProgramLoop#runToEnd}. */
-    void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone) throws EnvironmentException;
+    /** Creates the event loop of a run. */
+    SimulationLoop newLoop(VirtualScheduler scheduler);
   }
 
   /**

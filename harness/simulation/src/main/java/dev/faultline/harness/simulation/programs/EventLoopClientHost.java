@@ -1,11 +1,11 @@
 package dev.faultline.harness.simulation.programs;
 
 import com.google.common.collect.Maps;
-import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -58,11 +58,15 @@ public final class EventLoopClientHost extends ClientHost {
         }
 
         @Override
-        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone)
-            throws EnvironmentException {
-          // Without simulated Java threads, the loop can move to the tracer thread and stay there.
-          scheduler.allowAnyThreadUntil(isDone);
-          new ProgramLoop(scheduler, isDone).runToEnd();
+        public SimulationLoop newLoop(VirtualScheduler scheduler) {
+          return new ProgramLoop(scheduler) {
+            @Override
+            protected void beforeRunning(BooleanSupplier isOver) {
+              // Without simulated Java threads, the loop can move to the tracer thread and stay
+              // there.
+              scheduler.allowAnyThreadUntil(isOver);
+            }
+          };
         }
       };
 

@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.system.SystemOptions;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -68,12 +68,9 @@ public record LinuxSimulator(
   }
 
   @Override
-  public void runUntil(
-      VirtualScheduler scheduler,
-      Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isDone)
-      throws EnvironmentException {
-    clients.runUntil(scheduler, isDone);
+  public SimulationLoop newLoop(
+      VirtualScheduler scheduler, Supplier<Optional<VirtualCluster>> cluster) {
+    return clients.newLoop(scheduler);
   }
 
   private ScratchFolder openScratchFolder(Seed seed) throws EnvironmentException, IOException {

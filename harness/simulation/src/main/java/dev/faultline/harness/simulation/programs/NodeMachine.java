@@ -164,9 +164,9 @@ public interface NodeMachine {
 
   /**
    * Takes the stacks of the program's threads, and writes any core files and {@link
-   * NodeSnapshot#CONTAINER} into {@code directory}.
+   * NodeSnapshot#CONTAINER} into {@code directory}, unless that is null.
    */
-  default NodeSnapshot snapshot(Path directory) throws IOException {
+  default NodeSnapshot snapshot(@Nullable Path directory) throws IOException {
     return NodeSnapshot.EMPTY;
   }
 

@@ -582,7 +582,7 @@ public final class ProgramCluster extends VirtualCluster {
   // Queries and clients.
 
   @Override
-  public NodeSnapshot snapshot(String name, Path directory) throws IOException {
+  public NodeSnapshot snapshot(String name, @Nullable Path directory) throws IOException {
     return node(name).machine().snapshot(directory);
   }
 

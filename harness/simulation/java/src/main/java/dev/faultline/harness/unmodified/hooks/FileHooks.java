@@ -82,6 +82,14 @@ public final class FileHooks {
 
   private FileHooks() {}
 
+  /** Called for each operation on a path. */
+  public static void chargeCall() {
+    Hooks.SimulationRuntime simulation = Hooks.runtimeIfSimulated();
+    if (simulation != null) {
+      simulation.chargeFileCall();
+    }
+  }
+
   /** Returns the result of {@code Path.toRealPath} for a simulated process, or else null. */
   public static @Nullable Path realPath(Path path, LinkOption[] options) throws IOException {
     SimulatedProcess process = Hooks.process();

@@ -74,6 +74,9 @@ public final class Hooks {
      */
     void chargeClockRead();
 
+    /** Counts a call on a file, so that a loop of such calls uses up virtual time. */
+    void chargeFileCall();
+
     /** Preempts the running thread. */
     void maybePreempt();
 

@@ -89,7 +89,7 @@ final class ReadWriteCalls {
         return transferred > 0 ? transferred : count;
       }
       if (from instanceof NetworkSocket) {
-        call.process().refusals().countNetworkRead();
+        call.process().node().countNetworkRead();
       }
       to.scatter(call, transferred, buffer.array(), count);
       transferred += count;

@@ -78,6 +78,7 @@ public final class ExecSetup {
 
   private final SharedPage page;
   private @Nullable Vdso vdso;
+  private boolean hasProbedTsc;
 
   ExecSetup(SharedPage page) {
     this.page = page;
@@ -279,6 +280,11 @@ public final class ExecSetup {
         MAP_PRIVATE | MAP_FIXED | MAP_ANONYMOUS,
         -1,
         0);
+    if (!hasProbedTsc && !TimeStampCounter.isTrapped(tracee, SharedPage.CODE_ADDRESS)) {
+      node.addNondeterminismReason(
+          "this host ignores PR_SET_TSC, so rdtsc in a library reads the real clock");
+    }
+    hasProbedTsc = true;
     tracee.patch(SharedPage.CODE_ADDRESS, SharedPage.machineCode());
     Path path =
         node.view().container() == null

@@ -6,6 +6,7 @@ import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.sites.CallSites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,6 +53,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final List<LinuxProcess> processes = new ArrayList<>();
   private final List<LinuxThread> threadsAwaitingResume = new ArrayList<>();
   private final Refusals refusals;
+  private final BusyNodeBackoff backoff = new BusyNodeBackoff(this::appendToLog);
   private final RealFds realFds = new RealFds();
   private final TimeStampCounter tsc;
   private @Nullable CallSites callSites;
@@ -164,6 +166,16 @@ public final class LinuxNode implements DescriptorOwner {
 
   @Nullable Instrumentation instrumentation() {
     return instrumentation;
+  }
+
+  BusyNodeBackoff backoff() {
+    return backoff;
+  }
+
+  /** Records that a program has read data from a TCP or UDP socket. */
+  public void countNetworkRead() {
+    refusals.countNetworkRead();
+    backoff.onNetworkRead();
   }
 
   TimeStampCounter tsc() {
@@ -370,9 +382,14 @@ public final class LinuxNode implements DescriptorOwner {
     }
   }
 
-  /** Records and logs, once, a reason why the seed may not reproduce this run. */
+  /** Records a reason why the seed may not reproduce this run. Returns true the first time. */
+  boolean addNondeterminismReason(String reason) {
+    return nondeterminismReasons.add(reason);
+  }
+
+  /** Like {@link #addNondeterminismReason}, and logs it once. */
   void reportNondeterminism(String reason) {
-    if (nondeterminismReasons.add(reason)) {
+    if (addNondeterminismReason(reason)) {
       appendToLog(reason + "; this run may not be reproducible from its seed");
     }
   }

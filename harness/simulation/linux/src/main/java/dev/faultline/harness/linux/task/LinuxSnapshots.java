@@ -7,14 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the stacks and core files of all processes of a node. */
 public final class LinuxSnapshots {
 
   private LinuxSnapshots() {}
 
-  /** Writes {@code core.PID} into {@code directory} for each process, and returns all stacks. */
-  public static NodeSnapshot take(SimulatedKernel kernel, LinuxNode node, Path directory)
+  /**
+   * Writes {@code core.PID} into {@code directory} for each process, unless that is null, and
+   * returns all stacks.
+   */
+  public static NodeSnapshot take(SimulatedKernel kernel, LinuxNode node, @Nullable Path directory)
       throws IOException {
     List<NodeSnapshot.ThreadStack> stacks = new ArrayList<>();
     List<NodeSnapshot.Core> cores = new ArrayList<>();
@@ -22,15 +26,17 @@ public final class LinuxSnapshots {
       kernel.onTracerThread(() -> {
         for (LinuxProcess process : node.processes()) {
           if (!process.hasExited()) {
-            NodeSnapshot.Core core = writeCore(process, directory);
-            cores.add(core);
+            Path program = programOf(process);
+            if (directory != null) {
+              cores.add(new NodeSnapshot.Core(writeCore(process, directory), program));
+            }
             for (LinuxThread thread : process.threads()) {
               String title =
                   "thread %d of process %d (%s): %s"
                       .formatted(
                           thread.tid(),
                           process.pid(),
-                          core.program().getFileName(),
+                          program.getFileName(),
                           describeState(thread));
               stacks.add(new NodeSnapshot.ThreadStack(title, thread.stack()));
             }
@@ -49,14 +55,22 @@ public final class LinuxSnapshots {
         : "runnable";
   }
 
-  private static NodeSnapshot.Core writeCore(LinuxProcess process, Path directory) {
+  private static Path programOf(LinuxProcess process) {
+    try {
+      return process
+          .node()
+          .view()
+          .codeFile(Files.readSymbolicLink(FdInfo.procPath(process, "exe")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path writeCore(LinuxProcess process, Path directory) {
     try {
       Path file = directory.resolve("core." + process.pid());
-      Path link =
-          Path.of("/proc", Integer.toString(process.threads().getFirst().tracee.tid()), "exe");
       new CoreFile(process, directory.toAbsolutePath().resolve(NodeSnapshot.DATA)).write(file);
-      return new NodeSnapshot.Core(
-          file, process.node().view().codeFile(Files.readSymbolicLink(link)));
+      return file;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

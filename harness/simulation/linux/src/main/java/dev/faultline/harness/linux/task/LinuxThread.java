@@ -13,6 +13,7 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -315,6 +316,25 @@ public final class LinuxThread implements Call {
       process.threads().forEach(LinuxThread::cutBackoffShort);
     }
     return delayNanos;
+  }
+
+  /**
+   * Returns the work of a call whose handler has returned {@code result}; see {@link
+   * BusyNodeBackoff}.
+   */
+  int work(long result) {
+    if (syscall == SystemCall.CLONE
+        || syscall == SystemCall.CLONE3
+        || syscall == SystemCall.FORK
+        || syscall == SystemCall.VFORK
+        || syscall == SystemCall.EXECVE) {
+      return BusyNodeBackoff.FORK;
+    }
+    // The result of a call that the kernel executes is unknown. Opening a file is slow in any case.
+    boolean isFailure = result < 0 && result > SyscallHandler.YIELD;
+    return isFailure || syscall == SystemCall.OPEN || syscall == SystemCall.OPENAT
+        ? BusyNodeBackoff.FAILED_CALL
+        : 1;
   }
 
   private boolean isDelayedForPolling() {

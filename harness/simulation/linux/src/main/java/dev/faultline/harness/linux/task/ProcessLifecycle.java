@@ -19,6 +19,7 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.SpinDetector;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
@@ -167,7 +168,16 @@ public final class ProcessLifecycle {
       if (stop == Tracee.SECCOMP_STOP) {
         thread.beginCall();
         if (thread.isKnownSyscall() && handleUnscheduled(thread)) {
-          continue;
+          long delayNanos =
+              SeccompFilter.stopsUnderEachConfinement(thread.syscall())
+                  ? kernel.charge(thread, BusyNodeBackoff.FAILED_CALL)
+                  : 0;
+          if (delayNanos == 0) {
+            continue;
+          }
+          kernel.applyFastPathEffects(thread);
+          kernel.makeReadyAfter(delayNanos, thread);
+          return false;
         }
       }
       if (stop == Tracee.SECCOMP_STOP

@@ -172,7 +172,14 @@ final class SeccompFilter {
     }
     return view.confinement() == Confinement.LANDLOCK
         ? !PathArgument.of(call).isEmpty()
-        : PathArgument.mayWrite(call) || ProcPath.UNSCHEDULED.contains(call);
+        : stopsUnderEachConfinement(call);
+  }
+
+  /**
+   * Returns whether a call that names a file stops regardless of the node's {@link Confinement}.
+   */
+  static boolean stopsUnderEachConfinement(SystemCall call) {
+    return PathArgument.mayWrite(call) || ProcPath.UNSCHEDULED.contains(call);
   }
 
   /**

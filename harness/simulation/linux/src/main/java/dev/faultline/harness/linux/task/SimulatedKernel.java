@@ -6,6 +6,7 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.TracerThread;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -206,6 +207,9 @@ public final class SimulatedKernel implements AutoCloseable {
           if (thread.markBlocked() && !thread.isIdleWait()) {
             thread.process().threads().forEach(LinuxThread::cutBackoffShort);
           }
+          if (!hasRunnableThread(thread.process().node())) {
+            thread.process().node().backoff().onIdle(scheduler.nowNanos());
+          }
           int signal = thread.takeSignal();
           if (signal != 0) {
             lifecycle.signals().interrupt(thread, signal);
@@ -220,7 +224,8 @@ public final class SimulatedKernel implements AutoCloseable {
         if (thread.process().fds().lowFdLimit() > thread.process().tracedFdLimit()) {
           ExecSetup.traceLowFds(thread);
         }
-        long delayNanos = thread.pollingDelay(result);
+        long delayNanos =
+            Math.max(thread.pollingDelay(result), charge(thread, thread.work(result)));
         thread.process().chargeCpuTime(CALL_NANOS + delayNanos);
         boolean yields = deliverResult(thread, result);
         if (delayNanos > 0) {
@@ -237,6 +242,20 @@ public final class SimulatedKernel implements AutoCloseable {
       }
     }
     makeReady(thread);
+  }
+
+  private boolean hasRunnableThread(LinuxNode node) {
+    for (LinuxThread each : runQueue) {
+      if (each.process().node() == node) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Counts a thread's work for the {@link BusyNodeBackoff}, and returns how long it must sleep. */
+  long charge(LinuxThread thread, int work) {
+    return thread.process().node().backoff().charge(work, scheduler.nowNanos());
   }
 
   /** Applies the reads, writes and futex wakes that a thread made through the shared page. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.task;
 
+import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RCX;
 import static dev.faultline.harness.linux.abi.Ptrace.RDX;
@@ -60,6 +61,20 @@ final class TimeStampCounter {
     tracee.set(RIP, tracee.get(RIP) + length);
     tracee.writeRegisters();
     return true;
+  }
+
+  /**
+   * Returns whether RDTSC raises SIGSEGV in a new program, by executing it at {@code address}. The
+   * code there is overwritten, and the cached registers stay as they are.
+   */
+  static boolean isTrapped(Tracee tracee, long address) {
+    long resumeAddress = tracee.get(RIP);
+    tracee.patch(address, RDTSC);
+    tracee.set(RIP, address);
+    tracee.set(ORIG_RAX, -1);
+    tracee.writeRegisters();
+    tracee.set(RIP, resumeAddress);
+    return tracee.resume(Tracee.Until.STEP, 0) == SIGSEGV;
   }
 
   /** Returns the length of the RDTSC or RDTSCP that has raised SIGSEGV, or 0 for another cause. */

@@ -1,11 +1,13 @@
-package dev.faultline.harness.simulation.programs;
+package dev.faultline.harness.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.loop.VirtualScheduler.Task;
-import dev.faultline.harness.simulation.programs.HangDetector.State;
+import dev.faultline.harness.simulation.HangDetector.State;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HangDetectorTest {
 
@@ -14,24 +16,41 @@ class HangDetectorTest {
 
   private static final Task TASK = new Task(Thread.currentThread(), 7);
 
-  private final HangDetector detector = new HangDetector();
+  private static final int MAX_IDLE_CHECKS = 60;
+
+  private final HangDetector detector =
+      new HangDetector(Duration.ofSeconds(30), Duration.ofSeconds(1));
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, 121", "1, 1, 129", "0, 4, 481", "17, 1, 10000", "5, 4, 10000"})
+  void aRunIsStuckOnlyIfItStaysFarSlowerThanRealTime(
+      long virtualMillisPerCheck, double load, int expectedChecks) {
+    int checks = 1;
+    while (checks < 10_000
+        && !detector.isCrawling(
+            Duration.ofSeconds(5).plusMillis(checks * virtualMillisPerCheck).toNanos(), load)) {
+      checks++;
+    }
+
+    assertThat(checks).isEqualTo(expectedChecks);
+  }
 
   @Test
   void aTaskThatUsesNothingIsBlocked() {
-    assertThat(checksUntilHung(0, 0)).isEqualTo(HangDetector.MAX_IDLE_CHECKS);
+    assertThat(checksUntilHung(0, 0)).isEqualTo(MAX_IDLE_CHECKS);
     assertThat(detector.check(TASK, 0, 0)).isEqualTo(State.BLOCKED);
   }
 
   @Test
   void aTaskWhoseDelegateGetsOnGoesOn() {
-    assertThat(checksUntilHung(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MAX_IDLE_CHECKS);
+    assertThat(checksUntilHung(0, LITTLE_NANOS)).isEqualTo(100 * MAX_IDLE_CHECKS);
   }
 
   @Test
   void aTaskIsBlockedAlsoIfItHasWorkedBefore() {
     detector.check(TASK, 0, 0);
     detector.check(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS);
-    for (int check = 1; check < HangDetector.MAX_IDLE_CHECKS; check++) {
+    for (int check = 1; check < MAX_IDLE_CHECKS; check++) {
       assertThat(detector.check(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS))
           .isEqualTo(State.PROGRESSING);
     }
@@ -50,7 +69,7 @@ class HangDetectorTest {
 
   @Test
   void eachTaskBeginsAnew() {
-    for (int task = 0; task < 3 * HangDetector.MAX_IDLE_CHECKS; task++) {
+    for (int task = 0; task < 3 * MAX_IDLE_CHECKS; task++) {
       assertThat(detector.check(new Task(Thread.currentThread(), task), 0, 0))
           .isEqualTo(State.PROGRESSING);
     }
@@ -60,7 +79,7 @@ class HangDetectorTest {
   private int checksUntilHung(long ownNanos, long delegateNanos) {
     int check = 0;
     while (detector.check(TASK, check * ownNanos, check * delegateNanos) == State.PROGRESSING
-        && check < 100 * HangDetector.MAX_IDLE_CHECKS) {
+        && check < 100 * MAX_IDLE_CHECKS) {
       check++;
     }
     return check;

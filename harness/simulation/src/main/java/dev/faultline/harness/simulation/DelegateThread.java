@@ -1,4 +1,4 @@
-package dev.faultline.harness.simulation.programs;
+package dev.faultline.harness.simulation;
 
 /**
  * A helper thread to which the run's event loop delegates tasks. The loop's thread waits for it in
