@@ -84,10 +84,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
         : reference + ":latest";
   }
 
-  /**
-   * Returns the image build script. It exists only in a source checkout; other installations pull
-   * images.
-   */
+  /** Returns the image build script, which checkouts and release archives have. */
   private static Optional<Path> buildScript() {
     return Optional.ofNullable(System.getProperty("faultline.home"))
         .map(home -> Path.of(home, "docker", "build-images"))
@@ -134,7 +131,10 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
         int exitCode =
             new ExternalCommand(command, BUILD_TIMEOUT).logTo(log).cancellable().run().exitCode();
         if (exitCode != 0) {
-          throw buildError(reference, "exit code " + exitCode, log);
+          throw buildError(
+              reference,
+              "'%s %s' exited with code %d".formatted(buildScript, recipe, exitCode),
+              log);
         }
       } catch (ExternalCommand.TimedOutException unused) {
         throw buildError(reference, "timed out after " + BUILD_TIMEOUT.toMinutes() + " min", log);

@@ -3,8 +3,6 @@ package dev.faultline.harness.docker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.image.ArchiveReference;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -20,14 +18,9 @@ import java.util.regex.Pattern;
  */
 record Images(Sources sources, Consumer<String> progress) {
 
-  /** A reference in Faultline's namespace on Docker Hub. The groups are its name and its tag. */
+  /** A reference in Faultline's namespace on Docker Hub. The group omits the registry. */
   private static final Pattern OURS =
-      Pattern.compile(
-          "(?i)(?:(?:[\\w-]+\\.)*docker\\.(?:io|com)(?::\\d+)?/)?faultline/([^:@]+)(?::([^@]+))?(@.*)?");
-
-  /** The recipes, by the names of their images. */
-  private static final Map<String, String> RECIPES =
-      Map.of("net", "net", "etcd", "etcd", "raft-server", "raft", "faultline", "faultline");
+      Pattern.compile("(?i)(?:(?:[\\w-]+\\.)*docker\\.(?:io|com)(?::\\d+)?/)?(faultline/.*)");
 
   /**
    * Inspects, builds and pulls images. A recipe is an image's name in {@code docker/build-images}.
@@ -77,7 +70,7 @@ record Images(Sources sources, Consumer<String> progress) {
         rebuildIfStale(reference, recipe.get());
       }
     } else if (ours.matches()) {
-      build(reference, ours);
+      build(reference, ours.group(1));
     } else if (ArchiveReference.parse(reference).isPresent()) {
       throw new EnvironmentException(
           "only --cluster simulated can run the image archive " + reference,
@@ -88,24 +81,13 @@ record Images(Sources sources, Consumer<String> progress) {
   }
 
   /** Builds only {@code latest}: any other tag names a version that the sources may not be. */
-  private void build(String reference, Matcher parts) throws EnvironmentException {
-    String recipe = RECIPES.get(parts.group(1));
-    String tag = Objects.requireNonNullElse(parts.group(2), "latest");
-    String problem =
-        "the image " + reference + " is missing, and Faultline's images are never pulled";
-    if (recipe == null || parts.group(3) != null) {
-      throw new EnvironmentException(problem, "Build it, or use another image.");
-    }
-    String options =
-        tag.equals("latest")
-            ? ""
-            : (recipe.equals("etcd") ? "--etcd-version " : "--tag ") + tag + " ";
-    if (!options.isEmpty() || !sources.canBuild()) {
+  private void build(String reference, String name) throws EnvironmentException {
+    if (!sources.canBuild() || (name.contains(":") && !name.endsWith(":latest"))) {
       throw new EnvironmentException(
-          problem,
-          "In a checkout or release of Faultline, run: docker/build-images " + options + recipe);
+          "the image " + reference + " is missing, and Faultline's images are never pulled",
+          "In a checkout or release of Faultline, run: docker/build-images " + name);
     }
-    sources.build(recipe, reference);
+    sources.build(name, reference);
   }
 
   private void rebuildIfStale(String reference, String recipe) {

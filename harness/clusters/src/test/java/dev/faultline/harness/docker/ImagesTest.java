@@ -39,11 +39,11 @@ class ImagesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "faultline/net:latest,                  net",
-    "faultline/etcd,                        etcd",
-    "docker.io/faultline/raft-server,       raft",
-    "index.docker.io/faultline/net:latest,  net",
-    "registry-1.docker.io/faultline/net,    net"
+    "faultline/net:latest,                  faultline/net:latest",
+    "faultline/etcd,                        faultline/etcd",
+    "docker.io/faultline/raft-server,       faultline/raft-server",
+    "index.docker.io/faultline/net:latest,  faultline/net:latest",
+    "registry-1.docker.io/faultline/net,    faultline/net"
   })
   void aMissingImageOfOursIsBuiltWhoeverNamesIt(String reference, String recipe) throws Exception {
     images.ensure(reference, Optional.empty());
@@ -58,15 +58,10 @@ class ImagesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "faultline/etcd:3.4.23,         docker/build-images --etcd-version 3.4.23 etcd",
-    "faultline/raft-server:0.1.0,   docker/build-images --tag 0.1.0 raft",
-    "faultline/net@sha256:0123,     another image.",
-    "faultline/base-net:1,          another image."
-  })
-  void anotherVersionIsNeitherBuiltNorPulled(String reference, String advice) {
+  @CsvSource({"faultline/etcd:3.4.23", "faultline/raft-server:0.1.0", "faultline/net@sha256:0123"})
+  void anotherVersionIsNeitherBuiltNorPulled(String reference) {
     assertThatThrownBy(() -> images.ensure(reference, Optional.empty()))
-        .hasMessageEndingWith(advice);
+        .hasMessageEndingWith("docker/build-images " + reference);
     assertThat(sources.done).isEmpty();
   }
 
@@ -105,7 +100,7 @@ class ImagesTest {
         .hasMessageContaining("no compiler");
     assertThat(sources.done)
         .as("a pull would hide why")
-        .containsExactly("build raft: faultline/raft-server");
+        .containsExactly("build faultline/raft-server: faultline/raft-server");
   }
 
   @Test
