@@ -60,7 +60,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:Every run was VALID, and no limit was exceeded.",
       "1:A run was INVALID.",
-      "2:A run was UNKNOWN, or a system exceeded --fail-if-slower by an amount that is not statistically significant, or --strict could not establish a limit, or the answers could not all be compared.",
+      "2:A run was UNKNOWN, or the runs vary too much to tell whether a system exceeded --fail-if-slower, or the answers could not all be compared.",
       "3:Every run was VALID, but a system exceeded --fail-if-slower, or --fail-if-different found a difference.",
       "4:The environment is not ready; see 'faultline doctor'.",
       "130:Interrupted.",
@@ -103,10 +103,7 @@ final class CompareCommand extends FaultlineCommand {
           "Exit with 3 if a system's median latency or throughput is more than FACTOR times worse than the baseline's. Write 1.5, or per operation: write=1.5,read=3.")
   @Nullable String failIfSlower;
 
-  @Option(
-      names = "--strict",
-      description =
-          "With --fail-if-slower, exit with 2 if the runs vary so much that they could hide a slowdown beyond the limit.")
+  @Option(names = "--strict", hidden = true, description = "Ignored.")
   boolean strict;
 
   @Option(
@@ -209,10 +206,8 @@ final class CompareCommand extends FaultlineCommand {
           "the simulator does not model CPU or write time, so a slower version would pass; use another --cluster");
     }
     List<String> functions = RunSetup.queryWorkload(Scenario.resolve(given), Workload::functions);
-    SlowdownLimits limits =
-        parseOption(
-            "--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
-    return new SlowdownLimits(limits.maxFactors(), strict);
+    return parseOption(
+        "--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
   }
 
   private void validateOptions() {
@@ -225,9 +220,6 @@ final class CompareCommand extends FaultlineCommand {
     }
     if (requests != null && requests < 0) {
       throw usageError("--requests must not be negative");
-    }
-    if (strict && failIfSlower == null) {
-      throw usageError("--strict requires --fail-if-slower");
     }
     if (failIfSlower != null && rounds < 2) {
       throw usageError(

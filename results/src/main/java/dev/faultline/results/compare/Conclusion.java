@@ -73,10 +73,7 @@ record Conclusion(
     unconfirmedLimitsWarning(limits)
         .ifPresent(sentence ->
             sentences.add(
-                verdict == ExitCode.VALID || (verdict == ExitCode.UNKNOWN && limitsDecide)
-                    ? 0
-                    : sentences.size(),
-                sentence));
+                verdict == ExitCode.UNKNOWN && limitsDecide ? 0 : sentences.size(), sentence));
     roundFilter.overloadWarning().ifPresent(sentences::add);
     sentences.addAll(describeDetectionLimits());
     String different =
@@ -344,13 +341,8 @@ record Conclusion(
                   NumberText.rounded(limit.maxFactor())));
     }
     return Optional.of(
-        "Limit not established: the average is within it, but these rounds could hide a larger slowdown: %s. %s%s"
-            .formatted(
-                String.join("; ", bounds),
-                remedy(unconfirmed),
-                unconfirmed.getFirst().outcome() == LimitOutcome.KEPT
-                    ? " Use --strict to treat this as UNKNOWN."
-                    : ""));
+        "Limit not established: the average is within it, but these rounds could hide a larger slowdown: %s. %s"
+            .formatted(String.join("; ", bounds), remedy(unconfirmed)));
   }
 
   /**

@@ -20,22 +20,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxFactors the maximum slowdown factor, by function or {@link Slowdown#THROUGHPUT};
  *     anything else is unlimited
- * @param strict whether a limit counts as kept only if the whole confidence interval is within it
  */
-public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
+public record SlowdownLimits(Map<String, Double> maxFactors) {
 
   /** No limits. */
   public static final SlowdownLimits NONE = new SlowdownLimits(Map.of());
 
   /** The result of checking a limit. */
   public enum LimitOutcome {
-    /** The average slowdown was within the limit. */
+    /** The whole confidence interval was within the limit. Earlier releases used the average. */
     KEPT,
     /** The slowdown exceeded the limit, and is statistically significant. */
     MISSED,
     /**
      * The slowdown exceeded the limit but is not significant, fewer than two rounds were measured,
-     * the machine was too busy to confirm that the limit was met, or a strict limit is {@linkplain
+     * the machine was too busy to confirm that the limit was met, or the limit is {@linkplain
      * Row#notEstablished not established}.
      */
     UNDECIDED
@@ -67,11 +66,6 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
 
   public SlowdownLimits {
     maxFactors = Collections.unmodifiableMap(new LinkedHashMap<>(maxFactors));
-  }
-
-  /** Creates limits on the average slowdown. */
-  public SlowdownLimits(Map<String, Double> maxFactors) {
-    this(maxFactors, false);
   }
 
   /**
@@ -201,7 +195,7 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
         outcome = slowdown.wasSlower() ? LimitOutcome.MISSED : LimitOutcome.UNDECIDED;
       } else if (!overloaded) {
         notEstablished = upperBound > limit;
-        outcome = strict && notEstablished ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT;
+        outcome = notEstablished ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT;
       }
     }
     return new Row(slowdown.system(), slowdown.metric(), limit, factor, outcome, notEstablished);

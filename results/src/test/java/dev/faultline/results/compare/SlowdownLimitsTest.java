@@ -108,19 +108,16 @@ class SlowdownLimitsTest {
         List.of(new RatioSample("b", "a", "write", List.of(0.7, 1.0, 1.5)).estimate(0.05, 0));
     List<Slowdown> steady =
         List.of(new RatioSample("b", "a", "write", List.of(1.0, 1.01, 1.02)).estimate(0.05, 0));
-    SlowdownLimits lenient = SlowdownLimits.parse("write=1.5", FUNCTIONS);
-    SlowdownLimits strict = new SlowdownLimits(lenient.maxFactors(), true);
+    SlowdownLimits limits = SlowdownLimits.parse("write=1.5", FUNCTIONS);
     List<String> b = List.of("b");
 
-    assertThat(lenient.check(b, noisy, false)).allMatch(SlowdownLimits.Row::notEstablished);
-    assertThat(SlowdownLimits.exitCode(lenient.check(b, noisy, false))).isEqualTo(ExitCode.VALID);
-    assertThat(SlowdownLimits.roundsForUndecided(lenient.check(b, noisy, false), noisy)).isEmpty();
-    assertThat(SlowdownLimits.exitCode(strict.check(b, noisy, false))).isEqualTo(ExitCode.UNKNOWN);
+    assertThat(limits.check(b, noisy, false)).allMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(limits.check(b, noisy, false))).isEqualTo(ExitCode.UNKNOWN);
     assertThat(
-            SlowdownLimits.roundsForUndecided(strict.check(b, noisy, false), noisy).orElseThrow())
+            SlowdownLimits.roundsForUndecided(limits.check(b, noisy, false), noisy).orElseThrow())
         .isBetween(4, 24);
-    assertThat(strict.check(b, steady, false)).noneMatch(SlowdownLimits.Row::notEstablished);
-    assertThat(SlowdownLimits.exitCode(strict.check(b, steady, false))).isEqualTo(ExitCode.VALID);
+    assertThat(limits.check(b, steady, false)).noneMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(limits.check(b, steady, false))).isEqualTo(ExitCode.VALID);
   }
 
   private static ExitCode exitCode(LimitOutcome... outcomes) {
