@@ -19,6 +19,7 @@ import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /**
  * A validated comparison that has not started yet. Every system runs the same scenario, with the
@@ -71,8 +73,33 @@ public record ComparisonPlan(
     Seed seed = scenarios.getFirst().seed();
     GivenOptions all =
         shared.with(ClusterSettings.LINKS, links.label()).with(Scenario.SEED, seed.toString());
+    all = withCommonDefaultFaults(systems, all);
     return new ComparisonPlan(
         byName(systems, all, links), all, seed, generator(systems, options, scenarios));
+  }
+
+  /** Narrows the faults that the user has not named to those that all systems support. */
+  private static GivenOptions withCommonDefaultFaults(
+      List<ComparedSystem> systems, GivenOptions options) {
+    List<Scenario> scenarios =
+        systems.stream().map(system -> Scenario.resolve(system.applyTo(options))).toList();
+    FaultSettings defaults = scenarios.getFirst().faults();
+    if (!scenarios.getFirst().hasDefaultFaults() || defaults.plan().isPresent()) {
+      return options;
+    }
+    List<SupportedFaults> all = scenarios.stream().map(RunSetup::supportedFaults).toList();
+    List<FaultSpec> common =
+        defaults.kinds().stream()
+            .flatMap(fault ->
+                all.stream().map(each -> each.variants(fault.kind())).distinct().count() == 1
+                    ? Stream.of(fault)
+                    : fault.kind().variants().stream()
+                        .map(variant -> new FaultSpec(fault.kind(), variant)))
+            .filter(fault -> all.stream().allMatch(each -> each.includes(fault)))
+            .toList();
+    return common.equals(defaults.kinds())
+        ? options
+        : options.withValue(FaultSettings.FAULTS, common);
   }
 
   /**
@@ -197,14 +224,13 @@ public record ComparisonPlan(
     return byName;
   }
 
-  /** Returns the variants that a system supports for each requested fault kind. */
+  /** Returns the variants that a system supports for each fault that names no variant. */
   private static Map<FaultKind, List<Variant>> faults(
       Scenario scenario, LinkBackend links, RunRequest request) {
     SupportedFaults supported = request.supportedFaults(links);
     Map<FaultKind, List<Variant>> faults = new LinkedHashMap<>();
-    scenario
-        .faults()
-        .kinds()
+    scenario.faults().kinds().stream()
+        .filter(requested -> requested.variant().isEmpty())
         .forEach(requested -> faults.put(requested.kind(), supported.variants(requested.kind())));
     return faults;
   }

@@ -106,7 +106,7 @@ public record FaultSettings(
               "faults",
               "FAULTS",
               "partition,kill,pause",
-              "Comma-separated faults to inject, or none. See 'list faults'. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
+              "Comma-separated faults to inject, or none. See 'list faults'. Impossible default faults are left out. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
               (given, all) ->
                   all.isBlank(FaultSettings.FAULTS) || isOffByDefault(all)
                       ? List.of()

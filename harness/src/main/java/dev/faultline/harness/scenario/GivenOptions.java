@@ -42,6 +42,9 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
 
   private static final Path WORKING_DIRECTORY = Path.of("");
 
+  /** The position of faults that Faultline's own files list. */
+  private static final String DEFAULT_FAULTS = "the default of faults";
+
   /**
    * The value of one option.
    *
@@ -198,8 +201,11 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
 
   private GivenOptions withDefaultsOf(SystemFile file, boolean isBuiltIn) {
     Optional<YamlNode> run = file.runDefaults();
+    GivenOptions defaults = run.isEmpty() ? NONE : of(run.get(), "'run'", file.path());
     GivenOptions all =
-        run.isEmpty() ? this : of(run.get(), "'run'", file.path()).overlaidWith(this);
+        run.isEmpty()
+            ? this
+            : (isBuiltIn ? defaults.withFaultsAsDefault() : defaults).overlaidWith(this);
     if (isBuiltIn
         && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
         && !options.containsKey(FaultSettings.FAULTS)) {
@@ -210,7 +216,19 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
             || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
             || !file.hasDirectPeers()
         ? all
-        : all.with(FaultSettings.FAULTS, FaultSettings.NON_NETWORK_DEFAULTS);
+        : all.with(FaultSettings.FAULTS, FaultSettings.NON_NETWORK_DEFAULTS).withFaultsAsDefault();
+  }
+
+  /** Returns a copy whose faults count as defaults, because the user has not named them. */
+  public GivenOptions withFaultsAsDefault() {
+    Map<ScenarioKey<?>, RawValue> changed = new LinkedHashMap<>(options);
+    changed.computeIfPresent(
+        FaultSettings.FAULTS, (unused, faults) -> new RawValue(faults.text(), DEFAULT_FAULTS));
+    return derive(changed);
+  }
+
+  boolean hasDefaultFaults() {
+    return valueOrDefault(FaultSettings.FAULTS).position().equals(DEFAULT_FAULTS);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.workloads.Option;
 import java.text.Normalizer;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param pluginOptions the options that only workloads in plugins define
  * @param filePositions the file position of each key, for errors that are detected later. It does
  *     not affect equality
+ * @param hasDefaultFaults whether the user has not named the faults, so that impossible ones are
+ *     left out. It does not affect equality
  * @param provisionalOptions the options to resolve again in {@link #withInspectedImages}; empty if
  *     the nodes are final
  */
@@ -49,6 +53,7 @@ public record Scenario(
     SystemCache systemCache,
     GivenOptions pluginOptions,
     Map<String, String> filePositions,
+    boolean hasDefaultFaults,
     Optional<GivenOptions> provisionalOptions) {
 
   /** Assumes that every image is a server, which keeps as many services as possible as nodes. */
@@ -224,15 +229,27 @@ public record Scenario(
   /** Returns this scenario with exactly the faults of {@code plan}. */
   public Scenario withPlan(FaultPlan plan) {
     PlanSource source = new PlanSource.Inline(plan);
-    Map<String, Object> changed = new HashMap<>(values);
-    changed.put(FaultSettings.PLAN.word(), Optional.of(source));
-    return new Scenario(
-        changed,
-        system,
-        systemCache,
-        pluginOptions,
-        filePositions,
+    return with(
+        FaultSettings.PLAN,
+        Optional.of(source),
         provisionalOptions.map(given -> given.with(FaultSettings.PLAN, source.text())));
+  }
+
+  /** Returns this scenario without the default faults that are not {@code possible}. */
+  public Scenario withDefaultFaultsThatAre(Predicate<FaultSpec> possible) {
+    return hasDefaultFaults && faults().plan().isEmpty()
+        ? with(
+            FaultSettings.FAULTS,
+            faults().kinds().stream().filter(possible).toList(),
+            provisionalOptions)
+        : this;
+  }
+
+  private <T> Scenario with(ScenarioKey<T> key, T value, Optional<GivenOptions> provisional) {
+    Map<String, Object> changed = new HashMap<>(values);
+    changed.put(key.word(), value);
+    return new Scenario(
+        changed, system, systemCache, pluginOptions, filePositions, hasDefaultFaults, provisional);
   }
 
   private static GivenOptions withServices(GivenOptions given, List<String> services) {
@@ -253,6 +270,7 @@ public record Scenario(
             given.systemCache(),
             given.pluginOptions(),
             given.filePositions(),
+            given.hasDefaultFaults(),
             provisionalOptions);
     if (!scenario.pluginOptions.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
       WorkloadCatalog.ofClassPath().rejectUnknownKeys(scenario.pluginOptions);
@@ -293,7 +311,8 @@ public record Scenario(
   }
 
   Scenario withPluginOptions(GivenOptions others) {
-    return new Scenario(values, system, systemCache, others, filePositions, provisionalOptions);
+    return new Scenario(
+        values, system, systemCache, others, filePositions, hasDefaultFaults, provisionalOptions);
   }
 
   /** Returns {@code error} with the file position of its key, if that key was set in a file. */

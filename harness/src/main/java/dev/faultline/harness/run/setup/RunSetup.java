@@ -121,6 +121,20 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
             : new ServiceImages());
   }
 
+  /** Leaves out the faults that the user has not named, and that the cluster does not support. */
+  public static Scenario withPossibleFaults(Scenario scenario) {
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    return withPossibleFaults(scenario, loaded.system(), loaded);
+  }
+
+  private static Scenario withPossibleFaults(
+      Scenario scenario, SystemDescription system, LoadedSystem loaded) {
+    return scenario.withDefaultFaultsThatAre(fault -> {
+      FaultSetup cluster = FaultSetup.of(scenario, system, loaded, false);
+      return cluster.supported(cluster.selectLinkBackend()).includes(fault);
+    });
+  }
+
   private static RunSetup resolve(
       Scenario requested,
       LoadedSystem loaded,
@@ -129,7 +143,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       boolean runsWorkload) {
     Optional<RunCertificates> certificates = generateCertificatesIfTls(requested, loaded.system());
     SystemDescription system = loaded.withTls(certificates);
-    WorkloadCatalog.ResolvedWorkload chosen = loaded.workloads().choose(requested);
+    WorkloadCatalog.ResolvedWorkload chosen =
+        loaded.workloads().choose(withPossibleFaults(requested, system, loaded));
     Scenario scenario = chosen.scenario();
     if (runsWorkload && chosen.workload() instanceof RulesWorkload) {
       requireQueriedNodes(system, scenario.cluster().nodeNames());
