@@ -69,7 +69,8 @@ public final class JunitXml {
         String message = "inconclusive: " + testCase.message();
         writeIndentedLeaf("error", text, "type", testCase.type(), "message", message);
       }
-      case SKIPPED -> writeIndentedLeaf("skipped", "", "message", testCase.message());
+      case SKIPPED ->
+          writeIndentedLeaf("skipped", testCase.message(), "message", testCase.message());
     }
     if (testCase.result() != Result.SKIPPED) {
       writeIndentedLeaf("system-out", text);

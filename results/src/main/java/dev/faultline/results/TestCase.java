@@ -48,6 +48,11 @@ public record TestCase(
     }
   }
 
+  /** Returns the test case of something that did not run. */
+  public static TestCase skipped(String className, String name, Instant started, String reason) {
+    return new TestCase(className, name, started, 0, Result.SKIPPED, "", reason, "", Map.of());
+  }
+
   static TestCase of(FinishedRun run) {
     RunSummary summary = run.summary();
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", summary.seed()));

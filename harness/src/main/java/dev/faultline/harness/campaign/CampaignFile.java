@@ -50,9 +50,14 @@ import java.util.stream.Stream;
  *
  * @param time the time limit, if any
  * @param seed the seed from which the runs' seeds are derived, if specified
+ * @param isBuiltIn whether it is one of Faultline's, whose faults the user has not named
  */
 public record CampaignFile(
-    String name, Optional<Duration> time, Optional<Seed> seed, List<MatrixEntry> entries) {
+    String name,
+    Optional<Duration> time,
+    Optional<Seed> seed,
+    List<MatrixEntry> entries,
+    boolean isBuiltIn) {
 
   /**
    * One part of a campaign's matrix. Every combination of its choices is run with each of its
@@ -101,7 +106,9 @@ public record CampaignFile(
    */
   public static CampaignFile read(String nameOrPath) throws IOException {
     Path file = resolveCampaignPath(nameOrPath);
-    return new CampaignFileReader(file).parseCampaign(YamlNode.read(file));
+    CampaignFile read = new CampaignFileReader(file).parseCampaign(YamlNode.read(file));
+    return new CampaignFile(
+        read.name, read.time, read.seed, read.entries, !file.equals(Path.of(nameOrPath)));
   }
 
   /**
@@ -125,7 +132,7 @@ public record CampaignFile(
                     part.sameAnswersAs,
                     part.hunt))
             .toList();
-    return new CampaignFile(name, time, seed, reseeded);
+    return new CampaignFile(name, time, seed, reseeded, isBuiltIn);
   }
 
   private static Path resolveCampaignPath(String nameOrPath) throws IOException {
@@ -201,7 +208,8 @@ public record CampaignFile(
           parse(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
           parse(source.text(TIME), HumanDuration::parse),
           parse(source.text(SEED), Seed::parse),
-          List.copyOf(entries));
+          List.copyOf(entries),
+          /* isBuiltIn= */ false);
     }
 
     private static <T> Optional<T> parse(

@@ -30,7 +30,7 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
-import dev.faultline.results.campaign.CampaignText;
+import dev.faultline.results.campaign.SkippedConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +76,7 @@ public final class CampaignPlan {
   /** The scenarios whose compose images have yet to be inspected, by configuration name. */
   private final Map<String, Scenario> awaitingImageInspection = new LinkedHashMap<>();
 
-  /** The names of the skipped configurations, by reason. */
-  private final Map<String, List<String>> skipped = new LinkedHashMap<>();
+  private final List<SkippedConfiguration> skipped = new ArrayList<>();
 
   /** The reason for which the campaign is refused if every configuration is skipped. */
   private @Nullable UserError firstSkipError;
@@ -91,6 +90,7 @@ public final class CampaignPlan {
   private final Map<String, Integer> positions = new LinkedHashMap<>();
 
   private final boolean hasUpgradeEntries;
+  private final boolean isBuiltIn;
   private final IgnoredOptions ignoredOptions = new IgnoredOptions();
 
   private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> globalOverrides, Seed seed) {
@@ -100,6 +100,7 @@ public final class CampaignPlan {
                 isUpgradeEntry(entry.commonOptions())
                     || entry.axes().stream()
                         .anyMatch(axis -> isUpgradeEntry(axis.getFirst().options())));
+    this.isBuiltIn = file.isBuiltIn();
     this.globalOverrides = globalOverrides;
     this.seed = seed;
   }
@@ -107,13 +108,13 @@ public final class CampaignPlan {
   /**
    * The planned runs of a campaign.
    *
-   * @param skipped a sentence for each group of configurations that are left out, with the reason
+   * @param skipped the configurations that are left out
    * @param cellsWithFixedSeeds the names of the cells whose seeds are listed in the file
    * @param warnings about options that have no effect on any run
    */
   public record PlannedRuns(
       List<CampaignCell> cells,
-      List<String> skipped,
+      List<SkippedConfiguration> skipped,
       Set<String> cellsWithFixedSeeds,
       List<String> warnings) {
 
@@ -157,15 +158,14 @@ public final class CampaignPlan {
     if (plan.cells.isEmpty() && plan.firstSkipError != null) {
       throw plan.firstSkipError;
     }
-    List<String> skipped = new ArrayList<>();
-    plan.skipped.forEach((reason, configurations) ->
-        skipped.add(CampaignText.configurations(configurations) + ": " + reason));
-    return new PlannedRuns(List.copyOf(plan.cells), skipped, plan.cellsWithFixedSeeds, warnings);
+    return new PlannedRuns(
+        List.copyOf(plan.cells), plan.skipped, plan.cellsWithFixedSeeds, warnings);
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
   private void inspectImages() {
-    awaitingImageInspection.replaceAll((unused, scenario) -> RunSetup.withFinalNodes(scenario));
+    awaitingImageInspection.replaceAll(
+        (unused, scenario) -> RunSetup.withPossibleFaults(RunSetup.withFinalNodes(scenario)));
     cells.replaceAll(cell -> {
       Scenario inspected = awaitingImageInspection.get(cell.configuration());
       return inspected == null
@@ -221,6 +221,7 @@ public final class CampaignPlan {
         seedLabel.append(choice.key().storedText(choice.label())).append(' ');
       }
     }
+    given = isBuiltIn ? given.withFaultsAsDefault() : given;
     String configuration = labels.isEmpty() ? campaignName : String.join(".", labels);
     if (positions.putIfAbsent(configuration, positionInEntry) != null) {
       throw new UserError(
@@ -291,8 +292,20 @@ public final class CampaignPlan {
       return;
     }
     Map<String, String> options = options(given, overrides, scenario);
+    List<FaultSpec> possible;
     // Validate up front, so that a mistake does not surface only after hours.
     try (RunSetup setup = RunSetup.of(scenario)) {
+      possible = setup.request().scenario().faults().kinds();
+      if (possible.isEmpty() && !scenario.faults().kinds().isEmpty()) {
+        String reason = "the cluster supports none of the faults";
+        recordSkipped(configuration, reason, new UserError(entry.location(), reason));
+        return;
+      }
+      if (!possible.equals(scenario.faults().kinds())) {
+        options.replace(
+            FaultSettings.FAULTS.storedName(),
+            possible.stream().map(FaultSpec::toString).collect(Collectors.joining(",")));
+      }
       if (entry.hunt().isEmpty()) {
         ignoredOptions.add(all, setup.request());
         IgnoredOptions.refusedKeys(all, setup.request())
@@ -327,7 +340,13 @@ public final class CampaignPlan {
     for (int repetition = 1; repetition <= entry.seeds().size(); repetition++) {
       Seed derivedSeed = seed.fork(entry.name() + ": " + seedLabel + repetition);
       Seed runSeed = entry.seeds().get(repetition - 1).orElse(derivedSeed);
-      cells.add(newCell(configuration, repetition, runSeed, scenario, options));
+      cells.add(
+          newCell(
+              configuration,
+              repetition,
+              runSeed,
+              scenario.withDefaultFaultsThatAre(possible::contains),
+              options));
       if (repetition == 1 && entry.sameAnswersAs().isPresent()) {
         AnswerCells.validate(cells.getLast(), entry.location());
       }
@@ -355,7 +374,7 @@ public final class CampaignPlan {
   }
 
   private void recordSkipped(String configuration, String reason, UserError errorIfAllSkipped) {
-    skipped.computeIfAbsent(reason, unused -> new ArrayList<>()).add(configuration);
+    skipped.add(new SkippedConfiguration(configuration, reason, false));
     if (firstSkipError == null) {
       firstSkipError = errorIfAllSkipped;
     }

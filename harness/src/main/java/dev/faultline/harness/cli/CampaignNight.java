@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +42,10 @@ final class CampaignNight {
   private final List<StoredCampaign> earlier;
   private final SeriesState state;
   private final Path out;
+
+  /** The configurations that have run on any earlier night. */
+  private final Set<String> executed = new TreeSet<>();
+
   private final CompletableFuture<Boolean> interruption = new CompletableFuture<>();
 
   CampaignNight(StoredCampaign stored, CampaignOutput output, RunOutput screen) throws IOException {
@@ -53,6 +59,8 @@ final class CampaignNight {
             "campaign-" + campaign.name(),
             campaign.started().toString(),
             screen::note);
+    executed.addAll(state.executed());
+    earlier.forEach(each -> each.campaign().executedConfigurations().forEach(executed::add));
   }
 
   /** Stops a hunt or a follow-up that is in progress. May be called from any thread. */
@@ -62,7 +70,7 @@ final class CampaignNight {
 
   CampaignComparison compare(Campaign campaign) throws IOException {
     return new CampaignComparison(
-        new StoredCampaign(directory, campaign), earlier, ledger(campaign));
+        new StoredCampaign(directory, campaign.afterRunsOf(executed)), earlier, ledger(campaign));
   }
 
   private Ledger ledger(Campaign campaign) throws IOException {
@@ -172,7 +180,8 @@ final class CampaignNight {
               .ifPresent(key -> searches.put(key, SearchProgress.of(hunt)));
         }
       }
-      state.save(out, comparison.assessment().ledger(), searches);
+      campaign.executedConfigurations().forEach(executed::add);
+      state.save(out, comparison.assessment().ledger(), searches, List.copyOf(executed));
     }
     return comparison;
   }

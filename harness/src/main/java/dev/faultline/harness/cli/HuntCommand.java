@@ -374,7 +374,7 @@ final class HuntCommand extends FaultlineCommand {
           screen.printLine("note: " + regressions + " does not exist, so no runs are replayed");
         }
         new RegressionReplay(hunt, common, unmodified)
-            .replay(new RegressionFile(regressions))
+            .replay(new RegressionFile(regressions), huntFile.record())
             .ifPresent(screen::printLine);
       }
       hunt.run(
@@ -390,6 +390,10 @@ final class HuntCommand extends FaultlineCommand {
         huntFile
             .record()
             .recordIncompleteness(hasNewRun || isEmptyShard ? null : Incompleteness.NO_NEW_RUN);
+        HuntRecord.Totals totals = huntFile.record().totals();
+        boolean wantsAllRuns = runs < Long.MAX_VALUE && !(untilFound && totals.invalidRuns() > 0);
+        long left = selectedShard.runsUpTo(runs) - selectedShard.runsUpTo(totals.lastRunNumber());
+        huntFile.record().recordSkipped("run", wantsAllRuns ? left : 0);
       }
       screen.end();
       new MethodCoverageFile(out).add(workers.methodCoverage());

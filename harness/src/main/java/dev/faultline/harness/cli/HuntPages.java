@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.results.ExitCode;
@@ -64,8 +65,21 @@ final class HuntPages {
   }
 
   /** Writes the files. The page ends with the text {@code details}. */
-  static void write(SeriesReport report, String details) throws IOException {
+  static void write(SeriesReport report, HuntRecord record, String details) throws IOException {
     List<TestCase> cases = new ArrayList<>(report.testCases());
+    for (String runs : record.describeSkipped()) {
+      cases.add(
+          TestCase.skipped("faultline.hunt", runs, Instant.now(), "the time limit was reached"));
+    }
+    record
+        .incompleteness()
+        .ifPresent(reason ->
+            cases.add(
+                TestCase.skipped(
+                    "faultline.hunt",
+                    "the rest of the hunt",
+                    Instant.now(),
+                    reason.description())));
     if (report.assessment().openFindings().isEmpty()) {
       cases.add(
           new TestCase(

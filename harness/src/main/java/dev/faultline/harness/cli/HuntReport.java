@@ -174,7 +174,7 @@ record HuntReport(
     details.append(summary.describeLoggedErrors(style())).append('\n');
     lines.forEach(line -> details.append(RunOutput.wrapListLine(line)).append('\n'));
     SeriesReport report = summary.report(runsDirectory, resumeCommand());
-    HuntPages.write(report, details.toString());
+    HuntPages.write(report, hunt.record(), details.toString());
     if (format == Format.JSON) {
       command.print(JsonFiles.toJson(summary.toJsonDocument()));
     } else {

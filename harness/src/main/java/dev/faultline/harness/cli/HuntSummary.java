@@ -180,13 +180,24 @@ record HuntSummary(
 
   /** Returns a clause on how the runs ended, or on why the hunt does not pass. */
   String outcome() {
+    List<String> skipped = hunt.record().describeSkipped();
+    return describeRuns()
+        + (skipped.isEmpty()
+            ? ""
+            : "; skipped " + ScreenText.joinWithAnd(skipped) + " for lack of time");
+  }
+
+  private String describeRuns() {
     String runs = NumberText.count(totals().runs(), "run");
     if (exitCode() == ExitCode.VALID) {
       return "no %sviolation found in %s"
           .formatted(hunt.record().acceptedRuns().isEmpty() ? "" : "new ", runs);
     }
     return exitCode() == ExitCode.INVALID
-        ? runs + " in " + HuntScreen.formatDuration(totals().elapsedMillis())
+        ? runs
+            + " in "
+            + HuntScreen.formatDuration(totals().elapsedMillis())
+            + hunt.record().incompleteness().map(each -> "; " + each.description()).orElse("")
         : findings.stream()
             .map(Finding::summary)
             .findFirst()

@@ -36,6 +36,14 @@ public record AnswerStep(
         .findFirst();
   }
 
+  /** Returns why the answers are not compared although all systems have etcd's API, if so. */
+  public static Optional<String> skipReason(ComparisonPlan plan) {
+    return unsupportedReason(plan)
+        .filter(unused ->
+            plan.scenarios().stream()
+                .allMatch(each -> RunSetup.querySystem(each, AnswerComparator::hasEtcdApi)));
+  }
+
   /** Executes this step, and leaves the nodes' logs in {@code directory}. Blocks. */
   public AnswerComparison execute(Path directory, Interruptions interruptions) throws IOException {
     try (Closer setups = Closer.create()) {

@@ -111,7 +111,7 @@ public final class AnswerComparator {
     };
   }
 
-  private static boolean hasEtcdApi(SystemDescription system) {
+  public static boolean hasEtcdApi(SystemDescription system) {
     return system.driver() instanceof EtcdDriver;
   }
 

@@ -21,6 +21,7 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FormerNames;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,6 +163,11 @@ public final class HuntRecord {
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, String> acceptanceReasons = new TreeMap<>();
+
+  /** How many runs the time limit has prevented, by a noun such as {@code regression run}. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private Map<String, Long> skipped = new TreeMap<>();
 
   private SiteCoverage callSites = new SiteCoverage();
 
@@ -334,6 +340,7 @@ public final class HuntRecord {
   /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
     totals = totals.merge(other.totals);
+    other.skipped.forEach((noun, count) -> skipped.merge(noun, count, Long::sum));
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     build = build == null ? other.build : build;
     acceptanceReasons =
@@ -499,6 +506,18 @@ public final class HuntRecord {
   /** Returns why the hunt is incomplete; empty if it is complete. */
   public Optional<Incompleteness> incompleteness() {
     return Optional.ofNullable(incomplete);
+  }
+
+  /** Records how many runs of the kind {@code noun} the time limit has prevented. */
+  public void recordSkipped(String noun, long count) {
+    skipped.compute(noun, (unused, earlier) -> count > 0 ? count : null);
+  }
+
+  /** Returns what the time limit has prevented, such as {@code 3 regression runs}. */
+  public List<String> describeSkipped() {
+    return skipped.entrySet().stream()
+        .map(each -> NumberText.count(each.getValue(), each.getKey()))
+        .toList();
   }
 
   /** Records why the hunt is incomplete, or with null that it is complete. */

@@ -72,8 +72,12 @@ public final class RegressionReplay {
     this.isUnmodifiedServer = isUnmodifiedServer;
   }
 
-  /** Replays the runs that apply to the hunt. Returns a summary; empty if there were none. */
-  public Optional<String> replay(RegressionFile file) throws IOException, EnvironmentException {
+  /**
+   * Replays the runs that apply to the hunt, and tells {@code record} how many it could not.
+   * Returns a summary; empty if there were none.
+   */
+  public Optional<String> replay(RegressionFile file, HuntRecord record)
+      throws IOException, EnvironmentException {
     int applicable = 0;
     for (RegressionFile.Entry entry : file.entries()) {
       if (entry.system().equals(systemName)
@@ -93,6 +97,7 @@ public final class RegressionReplay {
             hasSameArguments ? Optional.of(entry.build()) : Optional.empty());
       }
     }
+    record.recordSkipped("regression run", failedRunCount > 0 ? 0 : applicable - replayedRunCount);
     if (applicable == 0) {
       return Optional.empty();
     }

@@ -197,7 +197,7 @@ public final class HuntNight {
     save();
     Assessment assessment = assess();
     if (hunt.shard().unsharded() && hunt.record().incompleteness().isEmpty()) {
-      state.save(directory, assessment.ledger(), Map.of(key, SearchProgress.of(hunt)));
+      state.save(directory, assessment.ledger(), Map.of(key, SearchProgress.of(hunt)), List.of());
     }
     return assessment;
   }

@@ -1,5 +1,9 @@
 package dev.faultline.harness.series;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.results.JsonFiles;
@@ -11,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,9 +41,15 @@ public final class SeriesState {
    * The state after one night.
    *
    * @param searches by the configuration of each hunt
+   * @param executed the configurations of a campaign that have run on any night
    */
   private record Stored(
-      int version, String night, Ledger ledger, Map<String, SearchProgress> searches) {}
+      int version,
+      String night,
+      Ledger ledger,
+      Map<String, SearchProgress> searches,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<String> executed) {}
 
   private final String name;
   private final String night;
@@ -79,12 +90,17 @@ public final class SeriesState {
     return start.map(Stored::ledger);
   }
 
+  public List<String> executed() {
+    return start.map(Stored::executed).orElse(List.of());
+  }
+
   public Optional<SearchProgress> search(String configuration) {
     return start.map(each -> each.searches.get(configuration));
   }
 
   /** Stores the state after this night in {@code out}. */
-  public void save(Path out, Ledger ledger, Map<String, SearchProgress> searches)
+  public void save(
+      Path out, Ledger ledger, Map<String, SearchProgress> searches, List<String> executed)
       throws IOException {
     Path directory = Files.createDirectories(out.resolve(DIRECTORY));
     if (start.isPresent()) {
@@ -92,7 +108,7 @@ public final class SeriesState {
     } else {
       Files.deleteIfExists(file(out, ".previous"));
     }
-    JsonFiles.write(file(out, ""), new Stored(VERSION, night, ledger, searches));
+    JsonFiles.write(file(out, ""), new Stored(VERSION, night, ledger, searches, executed));
     for (Path old :
         MoreFiles.listFiles(directory).stream()
             .filter(file -> HUNT_FILE.matcher(String.valueOf(file.getFileName())).matches())

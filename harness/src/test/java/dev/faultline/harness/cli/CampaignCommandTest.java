@@ -16,6 +16,7 @@ import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.RunOutcome;
+import dev.faultline.results.campaign.SkippedConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CampaignCommandTest {
 
@@ -353,6 +356,76 @@ class CampaignCommandTest {
     assertThat(directory.resolve("all/series-state/campaign-small.json"))
         .content()
         .contains("atMillis");
+  }
+
+  /** An upgrade entry stands for any part that cannot run: it is skipped without --upgrade-to. */
+  private static final String SKIPPABLE =
+      """
+      {name: small, cluster: simulated, seeds: 1, nodes: 3, faults: none, duration: 2s,
+       matrix: [{name: plain}%s]}
+      """;
+
+  private static final String RUNS = ", {name: part}";
+  private static final String CANNOT_RUN = ", {name: part, upgrade-rollback: none}";
+
+  /** A letter is a night on which the part runs, is skipped, or is absent from the file. */
+  @Tag("nightly")
+  @ParameterizedTest
+  @CsvSource({"ssrssrs, 0002202", "rsaa, 0200"})
+  void aPartThatRanBeforeKeepsLaterNightsUnknown(String nights, String codes) throws IOException {
+    for (int i = 0; i < nights.length(); i++) {
+      char night = nights.charAt(i);
+      Files.writeString(
+          file, SKIPPABLE.formatted(night == 'r' ? RUNS : night == 's' ? CANNOT_RUN : ""));
+
+      Ran ran = start("out");
+
+      assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(codes.charAt(i) - '0');
+      String xml = Files.readString(directory.resolve("out/latest/junit.xml"));
+      assertThat(xml)
+          .contains(
+              "errors=\"%d\" skipped=\"%d\"".formatted(ran.status() / 2, night == 's' ? 1 : 0));
+      if (night == 's') {
+        assertThat(ran.out().replaceAll("\\s+", " ")).contains("; skipped part");
+        assertThat(xml).containsPattern("<skipped [^>]*>an upgrade test needs --upgrade-to");
+      }
+      // Either the state or the earlier campaigns suffice.
+      FileTree.delete(
+          nights.startsWith("r")
+              ? directory.resolve("out/series-state")
+              : directory.resolve("out/latest").toRealPath());
+    }
+  }
+
+  @Tag("nightly")
+  @Test
+  void aMergeNamesWhatOnlyOneShardSkipped() throws IOException {
+    Files.writeString(file, SKIPPABLE.formatted(RUNS));
+    start("a", "--shard=1/2");
+    Files.writeString(file, SKIPPABLE.formatted(CANNOT_RUN));
+    start("b", "--shard=2/2");
+
+    Ran merged =
+        run("campaign", "merge", directory + "/b", directory + "/a", "--out=" + directory + "/all");
+
+    assertThat(merged.status()).as(merged.err()).isEqualTo(2);
+    assertThat(merged.out().replaceAll("\\s+", " ")).contains("; skipped part");
+    assertThat(directory.resolve("all/latest/junit.xml")).content().contains("needs --upgrade-to");
+  }
+
+  @Tag("nightly")
+  @Test
+  void whatAnEarlierReleaseSkippedIsStillRead() throws IOException {
+    Files.writeString(file, SKIPPABLE.formatted(CANNOT_RUN));
+    Path json = campaign("out").directory().json();
+    Files.writeString(
+        json,
+        Files.readString(json)
+            .replaceFirst(
+                "(?s)\"skipped\" : \\[.*?]", "\"skipped\": [\"configuration old: a: b\"]"));
+
+    assertThat(Campaign.read(json).skipped())
+        .containsExactly(new SkippedConfiguration("old", "a: b", false));
   }
 
   @Test

@@ -43,6 +43,22 @@ class HuntSummaryTest {
     assertThat(lastRows(resumed)).contains("VALID    no violation found in 2 runs");
   }
 
+  @Test
+  @Tag("nightly")
+  void runsThatTheTimeLimitPreventedAreNamed() {
+    Ran cut = hunt(SHORT + " --faults=none --runs=1000000 --time-limit=2s");
+
+    assertThat(cut.out().replaceAll("\\s+", " "))
+        .containsPattern("; skipped [\\d,]+ runs for lack of time");
+    assertThat(directory.resolve("junit.xml"))
+        .content()
+        .doesNotContain("skipped=\"0\"")
+        .contains(">the time limit was reached</skipped>");
+
+    assertThat(hunt(SHORT + " --faults=none --runs=2").out()).doesNotContain("skipped");
+    assertThat(directory.resolve("junit.xml")).content().contains("skipped=\"0\"");
+  }
+
   @Tag("nightly")
   @Test
   void optionsForRealNodesAreRefused() {

@@ -166,7 +166,7 @@ class UntestedBuildTest {
             new Seed(1));
 
     assertThat(plan.cells()).extracting(CampaignCell::cluster).containsOnly("process");
-    assertThat(String.join("\n", plan.skipped())).contains("containers.", "simulated.");
+    assertThat(plan.skipped().toString()).contains("containers.", "simulated.");
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param cells the planned runs of all shards
  * @param accepted the reason for each accepted finding, by its identifier; omitted from the file if
  *     empty
- * @param skipped describes the configurations of the file that have no cells, and why
+ * @param skipped the configurations of the file that have no cells, or lack them in some shards
  * @param inputs null for a campaign that an earlier release stored
  * @param findings set when the campaign ends
  */
@@ -65,7 +66,7 @@ public record Campaign(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
-        List<String> skipped,
+        List<SkippedConfiguration> skipped,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
         @Nullable Inputs inputs,
     @JsonProperty(isRequired = OptBoolean.FALSE)
@@ -159,6 +160,39 @@ public record Campaign(
   }
 
   public Campaign withFindings(List<SeriesFinding.Summary> newFindings) {
+    return copy(skipped, newFindings);
+  }
+
+  /** Returns a copy that knows which {@code configurations} ran on earlier nights. */
+  public Campaign afterRunsOf(Set<String> configurations) {
+    return copy(
+        skipped.stream()
+            .map(each ->
+                new SkippedConfiguration(
+                    each.name(),
+                    each.reason(),
+                    each.ranBefore() || configurations.contains(each.name())))
+            .toList(),
+        findings);
+  }
+
+  /** Returns the configurations of which a run has started. */
+  public Stream<String> executedConfigurations() {
+    return cells.stream()
+        .filter(cell ->
+            cell.attempts().stream().anyMatch(run -> run.exitCode() != ExitCode.NOT_READY.status()))
+        .map(CampaignCell::configuration);
+  }
+
+  /** Reports whether this is a merge of shards that could not all run the same configurations. */
+  boolean hasUnequalShards() {
+    return skipped.stream()
+        .anyMatch(
+            each -> cells.stream().anyMatch(cell -> cell.configuration().equals(each.name())));
+  }
+
+  private Campaign copy(
+      List<SkippedConfiguration> newSkipped, List<SeriesFinding.Summary> newFindings) {
     return new Campaign(
         version,
         name,
@@ -171,7 +205,7 @@ public record Campaign(
         shard,
         cells,
         accepted,
-        skipped,
+        newSkipped,
         inputs,
         newFindings);
   }
@@ -274,6 +308,12 @@ public record Campaign(
   Optional<String> describeGap() {
     if (ended == null) {
       return Optional.of("the campaign is still running, was interrupted, or is missing a shard");
+    }
+    if (skipped.stream().anyMatch(SkippedConfiguration::ranBefore)) {
+      return Optional.of("a part that ran on an earlier night cannot run now");
+    }
+    if (hasUnequalShards()) {
+      return Optional.of("some shards could not run every configuration");
     }
     if (hasMixedBuilds()) {
       return Optional.of("the shards tested different builds: their labels or checksums differ");

@@ -17,8 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +43,12 @@ public record CampaignMerge(List<StoredCampaign> parts) {
     boolean isSameBuild =
         build != null
             && parts.stream().allMatch(part -> build.equals(buildChecksum(part.campaign())));
+    Set<String> skipped = skipped(parts).keySet();
     parts =
         Shard.validateAndSort(
             partsByPath,
             part -> part.campaign().shard(),
-            part -> compatibilityKey(part.campaign(), isSameBuild));
+            part -> compatibilityKey(part.campaign(), isSameBuild, skipped));
   }
 
   /**
@@ -67,9 +68,9 @@ public record CampaignMerge(List<StoredCampaign> parts) {
             ended(),
             first.budgetNanos(),
             Shard.UNSHARDED,
-            IntStream.range(0, first.cells().size()).mapToObj(this::mergedCell).toList(),
+            mergedCells(),
             accepted(),
-            first.skipped(),
+            List.copyOf(skipped(parts).values()),
             hasMixedBuilds() ? Campaign.Inputs.MIXED : first.inputs(),
             List.of());
     CampaignDirectory directory = CampaignDirectory.create(base, campaign);
@@ -117,16 +118,18 @@ public record CampaignMerge(List<StoredCampaign> parts) {
 
   /**
    * Returns what must be equal in all shards. Seeds are excluded, because each shard chooses its
-   * own unless one is given.
+   * own unless one is given. So are the configurations that some shard has {@code skipped}.
    */
-  private static Object compatibilityKey(Campaign part, boolean isSameBuild) {
+  private static Object compatibilityKey(Campaign part, boolean isSameBuild, Set<String> skipped) {
     List<Object> key = new ArrayList<>(List.of(part.name()));
     for (CampaignCell cell : part.cells()) {
       Map<String, String> options = new LinkedHashMap<>(cell.options());
       if (isSameBuild) {
         options.replaceAll(Shard::withoutBuildDirectories);
       }
-      key.add(List.of(cell.name(), options));
+      if (!skipped.contains(cell.configuration())) {
+        key.add(List.of(cell.name(), options));
+      }
     }
     return key;
   }
@@ -136,15 +139,31 @@ public record CampaignMerge(List<StoredCampaign> parts) {
   }
 
   /**
-   * Returns the cell from the shard that ran it, if any. Shards have different seeds unless the
+   * Returns each cell from the shard that ran it, if any. Shards have different seeds unless the
    * campaign's seed was given.
    */
-  private CampaignCell mergedCell(int index) {
-    return parts.stream()
-        .map(part -> part.campaign().cells().get(index))
-        .filter(cell -> cell.outcome() != null)
-        .findFirst()
-        .orElse(parts.getFirst().campaign().cells().get(index));
+  private List<CampaignCell> mergedCells() {
+    Map<String, CampaignCell> cells = new LinkedHashMap<>();
+    parts.stream()
+        .flatMap(part -> part.campaign().cells().stream())
+        .forEach(cell -> cells.merge(cell.name(), cell, CampaignMerge::moreTelling));
+    return List.copyOf(cells.values());
+  }
+
+  /** Shards that planned different runs may both have run a cell, and then a violation counts. */
+  private static CampaignCell moreTelling(CampaignCell first, CampaignCell second) {
+    return second.outcome() != null && (first.outcome() == null || second.outcome().failed())
+        ? second
+        : first;
+  }
+
+  /** Returns the configurations that any shard has skipped, by name. */
+  private static Map<String, SkippedConfiguration> skipped(List<StoredCampaign> parts) {
+    Map<String, SkippedConfiguration> all = new LinkedHashMap<>();
+    parts.stream()
+        .flatMap(part -> part.campaign().skipped().stream())
+        .forEach(each -> all.merge(each.name(), each, (a, b) -> a.ranBefore() ? a : b));
+    return all;
   }
 
   /** Returns the value that all shards agree on, or null if they differ. */

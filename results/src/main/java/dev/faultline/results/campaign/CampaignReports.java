@@ -27,6 +27,14 @@ public final class CampaignReports {
     SeriesReport report = of(comparison);
     List<TestCase> cases = new ArrayList<>();
     campaign.shardCells().forEach(cell -> cases.add(testCase(comparison.current(), cell)));
+    for (SkippedConfiguration skipped : campaign.skipped()) {
+      cases.add(
+          TestCase.skipped(
+              "faultline." + campaign.name(),
+              skipped.name(),
+              campaign.started(),
+              CampaignText.reason(skipped)));
+    }
     if (cases.stream().noneMatch(each -> each.result() == Result.FAILED)) {
       // A finding can be worse although each of its runs is accepted.
       report.testCases().stream()
@@ -51,7 +59,8 @@ public final class CampaignReports {
             notes.add(Map.entry("unknown", NumberText.count(runs, "run") + ": " + reason)));
     comparison.broadAcceptances().forEach(warning -> notes.add(Map.entry("warning", warning)));
     notes.add(Map.entry("skipped", CampaignText.describeUnstartedRuns(campaign)));
-    campaign.skipped().forEach(group -> notes.add(Map.entry("skipped", group)));
+    CampaignText.describeSkipped(campaign.skipped())
+        .forEach(group -> notes.add(Map.entry("skipped", group)));
     notes.add(Map.entry("not shown", PropertyText.describeRare(campaign.properties())));
     notes.add(Map.entry("unchecked", PropertyText.describeUnchecked(campaign.properties())));
     notes.add(Map.entry("replaced", CampaignText.describeReplacedRuns(campaign)));

@@ -13,10 +13,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -56,7 +58,49 @@ public final class CampaignText {
     boolean hasOtherGap =
         verdict(campaign).equals("UNKNOWN") && campaign.untestedConfigurations().isEmpty();
     return describeRuns(campaign)
-        + campaign.describeGap().filter(unused -> hasOtherGap).map(", but "::concat).orElse("");
+        + campaign.describeGap().filter(unused -> hasOtherGap).map(", but "::concat).orElse("")
+        + nameSkipped(campaign);
+  }
+
+  /** Names all that did not run. A whole entry of the matrix is shortened to {@code NAME.*}. */
+  private static String nameSkipped(Campaign campaign) {
+    List<String> all =
+        new ArrayList<>(campaign.skipped().stream().map(SkippedConfiguration::name).toList());
+    long unstarted = 0;
+    if (campaign.ended() != null) {
+      all.addAll(campaign.untestedConfigurations());
+      unstarted = campaign.shardCells().stream().filter(cell -> cell.outcome() == null).count();
+    }
+    Set<String> names = new LinkedHashSet<>();
+    for (String name : all) {
+      String entry = name.substring(0, name.indexOf('.') + 1);
+      boolean isWhole =
+          !entry.isEmpty()
+              && all.stream().filter(other -> other.startsWith(entry)).count() > 1
+              && campaign.executedConfigurations().noneMatch(other -> other.startsWith(entry));
+      names.add(isWhole ? entry + "*" : name);
+    }
+    if (unstarted > 0) {
+      names.add(NumberText.count(unstarted, "run"));
+    }
+    return names.isEmpty() ? "" : "; skipped " + ScreenText.joinWithAnd(List.copyOf(names));
+  }
+
+  /** Returns a sentence for each group of configurations that were skipped for one reason. */
+  static List<String> describeSkipped(List<SkippedConfiguration> skipped) {
+    Map<String, List<String>> byReason = new LinkedHashMap<>();
+    skipped.forEach(each ->
+        byReason.computeIfAbsent(reason(each), unused -> new ArrayList<>()).add(each.name()));
+    return byReason.entrySet().stream()
+        .map(group -> configurations(group.getValue()) + ": " + group.getKey())
+        .toList();
+  }
+
+  static String reason(SkippedConfiguration skipped) {
+    return skipped.reason()
+        + (skipped.ranBefore()
+            ? ". It ran before; make it run again, remove it from the campaign file, or use another --out"
+            : "");
   }
 
   /** Returns a one-line summary of the findings and the runs' outcomes, for a list of campaigns. */
@@ -144,7 +188,9 @@ public final class CampaignText {
   static String notStartedReason(Campaign campaign) {
     return campaign.ended() == null
         ? "the campaign is still running, was interrupted, or is missing a shard"
-        : "the time limit was reached" + describeSlowdown(campaign);
+        : campaign.hasUnequalShards()
+            ? "the shards planned different runs"
+            : "the time limit was reached" + describeSlowdown(campaign);
   }
 
   /** Names slow runs as the cause if some configurations never ran. */
@@ -196,7 +242,7 @@ public final class CampaignText {
   }
 
   /** Names the first few of {@code all} configurations, and counts the others. */
-  public static String configurations(List<String> all) {
+  private static String configurations(List<String> all) {
     int more = all.size() - MAX_LISTED_CONFIGURATIONS;
     return (all.size() == 1 ? "configuration " : "configurations ")
         + (more <= 1

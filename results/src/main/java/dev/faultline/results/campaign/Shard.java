@@ -89,6 +89,11 @@ public record Shard(
     return shardCount == 1;
   }
 
+  /** Returns how many of a hunt's runs up to {@code lastRun} this shard gets. */
+  public long runsUpTo(long lastRun) {
+    return Math.floorDiv(lastRun - number, shardCount) + 1;
+  }
+
   /** Returns the shards that are missing from {@code present}, which must all belong to one job. */
   public static List<Shard> missing(List<Shard> present) {
     int count = present.getFirst().shardCount();

@@ -153,6 +153,17 @@ public record SystemComparison(
     sentences.add(
         "%s got another seed; the first because of %s."
             .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
+    return withConclusion(sentences);
+  }
+
+  /** Returns a copy whose headline says that the answers were not compared, for {@code reason}. */
+  public SystemComparison withSkippedAnswers(String reason) {
+    List<String> sentences = new ArrayList<>(conclusion);
+    sentences.set(0, sentences.getFirst() + " Skipped the comparison of answers: " + reason + ".");
+    return withConclusion(sentences);
+  }
+
+  private SystemComparison withConclusion(List<String> sentences) {
     return new SystemComparison(
         version,
         sentences,

@@ -134,6 +134,15 @@ class SystemComparisonTest {
   }
 
   @Test
+  void theHeadlineNamesSkippedAnswers() {
+    SystemComparison comparison =
+        SystemComparison.of(List.of(notStarted("raft", 1)), SlowdownLimits.NONE);
+
+    assertThat(new ComparisonReport(comparison.withSkippedAnswers("no room")).headline())
+        .contains("Skipped the comparison of answers: no room.");
+  }
+
+  @Test
   void missingMeasurementsAreExplainedBeforeLimits() {
     SystemComparison comparison =
         SystemComparison.of(
