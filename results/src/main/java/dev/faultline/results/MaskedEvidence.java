@@ -3,6 +3,7 @@ package dev.faultline.results;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.SecretMask;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
  * replaced.
  */
 public record MaskedEvidence(RunDirectory run) {
+  /** The name under which a run's results list the warning of {@link #finish(boolean, boolean)}. */
+  public static final String WARNING_SOURCE = "secrets";
+
   private static final int CHUNK_BYTES = 1 << 20;
 
   /**
@@ -63,24 +68,31 @@ public record MaskedEvidence(RunDirectory run) {
   }
 
   /**
-   * Masks the files, and returns those that may still contain a secret, relative to the run. If
-   * masking the logs or the history fails, the run stays marked as unmasked.
+   * Masks the files, and returns a warning if some may still contain a secret. If masking the logs
+   * or the history fails, the run stays marked as unmasked.
    *
    * @param hasData whether the nodes' data stays in the run
    * @param preservesData whether that must stay as it is
    */
-  public List<Path> finish(boolean hasData, boolean preservesData) {
+  public Optional<String> finish(boolean hasData, boolean preservesData) {
     List<Path> unmasked = new ArrayList<>();
     if (SecretMask.OUTPUT.isActive()) {
-      boolean isHistoryMasked = maskAll(run.historyNdjson(), true, unmasked);
-      if (maskAll(run.logs(), true, unmasked) && isHistoryMasked) {
+      boolean isMasked = true;
+      for (Path root : List.of(run.historyNdjson(), run.logs(), run.path().resolve("chaos.txt"))) {
+        isMasked &= maskAll(root, true, unmasked);
+      }
+      if (isMasked) {
         var unused = unmaskedMarker().toFile().delete();
       }
       if (hasData && SecretMask.OUTPUT.hasSecrets()) {
         maskAll(run.path().resolve("data"), !preservesData, unmasked);
       }
     }
-    return unmasked.stream().map(run.path()::relativize).toList();
+    String others =
+        unmasked.size() > 1 ? " and " + NumberText.count(unmasked.size() - 1, "other file") : "";
+    return unmasked.stream()
+        .findFirst()
+        .map(first -> "a secret could not be masked in " + run.path().relativize(first) + others);
   }
 
   /** Adds to {@code unmasked} what remains of a file or a tree. Returns false if it fails. */

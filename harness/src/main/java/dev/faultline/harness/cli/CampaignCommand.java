@@ -215,6 +215,13 @@ final class CampaignCommand extends FaultlineCommand {
   private List<String> resumeArguments() {
     List<String> arguments =
         new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    ScenarioOptions.commandLine(spec)
+        .forEach((key, concealed) -> {
+          String given = spec.findOption(key.word()).getValue();
+          if (given != null && !given.equals(concealed)) {
+            arguments.replaceAll(word -> word.replace(given, concealed));
+          }
+        });
     if (!resume) {
       arguments.add("--resume");
     }

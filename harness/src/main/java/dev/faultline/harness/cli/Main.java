@@ -143,8 +143,7 @@ public final class Main {
   /** Runs a command line. Control characters in its output are escaped. */
   static int execute(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     if (!isCheck(args)) {
-      SecretReferences.withoutSecrets(List.of(String.join(" ", args).split("\\s+")))
-          .forEach(SecretMask.OUTPUT::exempt);
+      SecretReferences.exemptAllButSecrets(List.of(String.join(" ", args).split("\\s+")));
     }
     boolean colour = RunOutput.isTerminal() && new RunOutput(rawErr).style().colour();
     PrintWriter out = new TerminalWriter(rawOut, colour);

@@ -119,11 +119,11 @@ public final class Run {
       SitesFile.write(directory, environment.callSites());
       StallsFile.write(directory, environment.threadStalls(run.history()));
     } catch (EnvironmentException e) {
-      new MaskedEvidence(directory).finish();
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {
         var unused = files.trimData(directory, /* isReproducible= */ false);
       }
+      new MaskedEvidence(directory).finish(true, request.keepData()).ifPresent(listener::phase);
       throw e;
     }
     RunReport report = store.store(run, data, interruptions.isInterrupted());

@@ -84,7 +84,12 @@ final class RunStore {
       if (request.simulator().isPresent()) {
         HostInputs.of(request, run.cluster().hostFiles()).write(directory);
       }
-      new MaskedEvidence(directory).finish();
+      Optional<String> unmasked =
+          new MaskedEvidence(directory)
+              .finish(keepsTrimmedData || request.keepData(), request.keepData());
+      if (unmasked.isPresent()) {
+        report = report.withWarning(MaskedEvidence.WARNING_SOURCE, unmasked.get());
+      }
       report.store();
     } catch (IOException e) {
       report =

@@ -3,6 +3,7 @@ package dev.faultline.harness.scenario;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.secrets.Credentials;
+import dev.faultline.results.text.SecretMask;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -65,14 +66,20 @@ public final class SecretReferences {
         : text;
   }
 
-  /** Returns the words of a command line without their secrets, which are masked from now on. */
-  public static List<String> withoutSecrets(List<String> words) {
-    return replace(
-        words,
+  /**
+   * Masks the secrets in the {@code words} of a command line or an option, and keeps all else
+   * readable, because stored runs need their paths and options.
+   */
+  public static void exemptAllButSecrets(List<String> words) {
+    BinaryOperator<String> remove =
         (name, secret) -> {
+          if (name.contains(":")) {
+            return secret; // The tag of an image, or a part of a fault's name.
+          }
           Credentials.OUTPUT.add(secret);
           return "{secret}";
-        });
+        };
+    replace(words, remove).forEach(SecretMask.OUTPUT::exempt);
   }
 
   private static List<String> replace(List<String> words, BinaryOperator<String> replacement) {

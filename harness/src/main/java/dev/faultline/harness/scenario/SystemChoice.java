@@ -115,7 +115,10 @@ public sealed interface SystemChoice {
    */
   static SystemChoice of(String system, GivenOptions options) {
     // Runs are replayed from their stored options.
-    options.options().values().forEach(value -> value.parts().forEach(SecretMask.OUTPUT::exempt));
+    options
+        .options()
+        .values()
+        .forEach(value -> SecretReferences.exemptAllButSecrets(value.parts()));
     SystemSecrets.maskEnvironment(System.getenv(), SecretMask.OUTPUT);
     List<String> arguments = SecretReferences.expand(ClusterSettings.ARGUMENTS.read(options));
     SystemSecrets.maskNamedFiles(arguments, SecretMask.OUTPUT);

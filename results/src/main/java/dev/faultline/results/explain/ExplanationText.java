@@ -70,7 +70,9 @@ public final class ExplanationText {
     addLogsSection(explanation.logs());
     lines.add("");
     if (trace != null) {
-      addParagraph(ResultScreen.label("exported"), String.join(", ", trace.files()));
+      addParagraph(
+          ResultScreen.label("exported"),
+          String.join(", ", trace.files()).replace(".pcap", ".pcap (secrets not masked)"));
     }
     return lines;
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.report;
 
 import dev.faultline.checkers.Verdict;
+import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunResults;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,8 @@ public final class SimulationWarnings {
     }
     RunReport restored = report;
     for (var check : RunResults.read(stored).checks().reversed()) {
-      if (List.of(DETERMINISM, EMULATION, CRASH_MODEL).contains(check.checker())) {
+      if (List.of(DETERMINISM, EMULATION, CRASH_MODEL, MaskedEvidence.WARNING_SOURCE)
+          .contains(check.checker())) {
         restored = restored.withWarning(check.checker(), check.summary());
       }
     }

@@ -7,7 +7,6 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.EmbeddedKeys;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.model.SystemDescription;
-import dev.faultline.nemeses.CredentialNames;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -262,13 +261,6 @@ public record ComposeFile(
             "'" + argument + "' must have the form NAME=value, for example IMAGE_TAG=v2");
       }
       overrides.put(parts[0], parts[1]);
-      if (CredentialNames.isCredential(parts[0])) {
-        warnings.add(
-            "arguments",
-            "the results will contain "
-                + parts[0]
-                + " unmasked; if it is secret, set it in the environment instead");
-      }
     }
     Variables variables = new Variables(overrides, warnings).withDefaults(System.getenv());
     Path envFile = directory.resolve(".env");

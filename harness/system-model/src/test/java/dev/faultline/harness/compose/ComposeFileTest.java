@@ -169,21 +169,6 @@ class ComposeFileTest {
   }
 
   @Test
-  void aCredentialAmongTheArgumentsGetsAWarning() throws Exception {
-    ComposeFile file =
-        read(
-            "services: {a: {image: 'a:$TAG', environment: [DB_PASSWORD]}}",
-            "TAG=2",
-            "DB_PASSWORD=Zq81x");
-
-    assertThat(file.warnings())
-        .singleElement()
-        .asString()
-        .contains("DB_PASSWORD unmasked")
-        .doesNotContain("Zq81x");
-  }
-
-  @Test
   void settingsWithoutEffectAreNamed() throws Exception {
     ComposeFile file =
         read(
