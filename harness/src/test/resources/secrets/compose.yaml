@@ -5,7 +5,7 @@ services:
     image: leak
     command: [/leak, "--admin-password=@COMMAND@"]
     expose: [8000]
-    volumes: ["data:/data", "./leaks.txt:/leaks.txt:ro"]
+    volumes: ["data:/data", "./leaks.txt:/leaks.txt:ro", "./settings:/settings:ro"]
     env_file: app.env
     environment:
       DATABASE_URL: postgres://app:${DB_PASSWORD}@db/app

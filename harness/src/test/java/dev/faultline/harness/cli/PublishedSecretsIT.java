@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.xml.XmlEscapers;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -53,6 +55,11 @@ class PublishedSecretsIT {
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
   private static final int PIECE_LENGTH = 8;
   private static final Pattern GZIP_IN_BASE64 = Pattern.compile("H4sI[A-Za-z0-9+/]+=*");
+  private static final Pattern CHECKSUM =
+      Pattern.compile("\\b(?=\\d*[a-f])(?:[0-9a-f]{8}|[0-9a-f]{12}|[0-9a-f]{64})\\b");
+
+  /** The identifier that earlier releases computed from the unmasked crash message. */
+  private static final String FORMER_ID = "F-18f5cda3";
 
   @TempDir Path directory;
   private final Map<String, String> secrets = new LinkedHashMap<>();
@@ -82,6 +89,10 @@ class PublishedSecretsIT {
               + "\\+="
               + randomText(random, 40));
     }
+    Random more = new Random(SEED + 1); // The secrets above determine FORMER_ID.
+    for (String source : List.of("IMAGE_ENV", "MOUNTED")) {
+      secrets.put(source, randomText(more, 16 + more.nextInt(24)));
+    }
     List<String> lines = new ArrayList<>();
     secrets.forEach((source, secret) -> {
       String base64 = Base64.getEncoder().encodeToString(secret.getBytes(UTF_8));
@@ -105,6 +116,8 @@ class PublishedSecretsIT {
     write("compose.yaml", Files.readString(Path.of("src/test/resources/secrets/compose.yaml")));
     write(".env", "DB_PASSWORD=@DOT_ENV@\n");
     write("app.env", "API_KEY=@ENV_FILE@\n");
+    Files.createDirectory(directory.resolve("settings"));
+    write("settings/app.json", "{\"user\": \"app\", \"password\": \"@MOUNTED@\"}\n");
     write("licence.txt", "@FILE@\n");
     write("nightly.yaml", "{system: compose.yaml, seeds: [1, 2], matrix: {faults: [kill]}}");
     write(
@@ -116,11 +129,184 @@ class PublishedSecretsIT {
         cc -static -o leak '%s/harness/src/test/resources/secrets/leak.c'
         tar cf layer.tar --mtime=@0 leak
         digest=sha256:$(sha256sum layer.tar | cut -c1-64)
-        echo '{"os": "linux", "architecture": "amd64", "rootfs": {"diff_ids": ["'$digest'"]}}' >config
+        echo '{"os": "linux", "architecture": "amd64", "config": {"Env": ["BAKED_TOKEN=%s"]},
+            "rootfs": {"diff_ids": ["'$digest'"]}}' >config
         echo '[{"Config": "config", "RepoTags": ["leak"], "Layers": ["layer.tar"]}]' >manifest.json
         tar cf leak.tar manifest.json config layer.tar
         """
-            .formatted(ROOT));
+            .formatted(ROOT, secrets.get("IMAGE_ENV")));
+  }
+
+  /**
+   * Plants secrets for {@code options.yaml}, and returns the options that pass the rest of them.
+   * Their lengths do not depend on {@code seed}.
+   */
+  private String plantTheOptions(long seed) throws Exception {
+    Random random = new Random(seed + 2);
+    Map<String, String> planted = new LinkedHashMap<>();
+    for (String source :
+        List.of(
+            "SYSTEM_FILE", "CONFIG", "PASSWORD_FILE", "FLAG", "PAIR", "SETTING", "PEER", "CI")) {
+      planted.put(source, randomText(random, 20));
+    }
+    planted.put("PUNCTUATED", randomText(random, 4) + "&;" + randomText(random, 14));
+    planted.put("DECLARED", randomText(random, 10) + " " + randomText(random, 9));
+    planted.put("DECLARED_NUMBER", "" + random.nextInt(10_000_000, 100_000_000));
+    planted.put("LETTERS", randomText(random, 9).replaceAll("\\d", "q").toLowerCase(Locale.ROOT));
+    planted.forEach(this::addPieces);
+    secrets.putAll(planted);
+    write("options.yaml", Files.readString(Path.of("src/test/resources/secrets/options.yaml")));
+    write("app.conf", "password=@CONFIG@\n");
+    write("password.txt", "@PASSWORD_FILE@\n");
+    write("host.sh", "export LICENCE='@DECLARED@' PIN=@DECLARED_NUMBER@ CI_TOKEN=@CI@");
+    write(
+        "replay.sh",
+        """
+        export FAULTLINE_SECRET_API_TOKEN=@FLAG@ FAULTLINE_SECRET_ROOT_PASSWORD=@PAIR@
+        export FAULTLINE_SECRET_DB_PASSWORD=@SETTING@ FAULTLINE_SECRET_PASSWORD=@PEER@
+        export FAULTLINE_SECRET_SECRET='@PUNCTUATED@' FAULTLINE_SECRET_ADMIN_PASSWORD=@LETTERS@
+        """);
+    String arguments =
+        fill(
+            "--api-token=@FLAG@ --root-password @PAIR@ db-password=@SETTING@ --secret=@PUNCTUATED@"
+                + " --peer=amqp://app:@PEER@@db --admin-password=@LETTERS@ --unnamed=@CI@"
+                + " --licence={env:LICENCE} --pin={env:PIN}");
+    write(
+        "options-nightly.yaml",
+        "{system: options.yaml, seeds: [1], matrix: {arguments: ['--api-token=@FLAG@', '--api-token=@PAIR@']}}");
+    shell(0, "cc -o options '" + ROOT + "/harness/src/test/resources/secrets/options.c'");
+    return " --system options.yaml --seed 1 --out out --arguments '" + arguments + "'";
+  }
+
+  @Test
+  void optionsAreStoredAsReferences() throws Exception {
+    String options = plantTheOptions(SEED);
+
+    shell(1, "FAULTLINE_LOG=debug ./faultline run --events events.txt" + options);
+    String events = Files.readString(directory.resolve("events.txt"));
+    assertThat(events).containsPattern("write\\(.*, bytes \\w+ using \\{secret}");
+    search("events", events);
+    searchFiles(directory.resolve("out"));
+    assertThat(leaks).isEmpty();
+
+    Path run = directory.resolve("out/latest").toRealPath();
+    assertThat(run.resolve("logs/n1/node.log"))
+        .content()
+        .contains(" ********** ********* ********\n");
+    assertThat(shell(254, "./faultline run -f " + run + "/scenario.yaml"))
+        .contains("FAULTLINE_SECRET_API_TOKEN", "FAULTLINE_SECRET_DB_PASSWORD");
+    assertThat(shell(1, ". ./replay.sh; ./faultline run --out out -f " + run + "/scenario.yaml"))
+        .contains("The replay matches");
+    List<FindingKind> kinds = kindsIn(run);
+    shell(1, "unset LICENCE PIN CI_TOKEN; ./faultline analyze " + run);
+    searchFiles(directory.resolve("out"));
+
+    assertThat(kindsIn(run)).isEqualTo(kinds);
+    assertThat(leaks).isEmpty();
+  }
+
+  @Test
+  @Tag("scheduled")
+  void seriesAndAnalysesTakeOptionsFromTheEnvironment() throws Exception {
+    String options = plantTheOptions(SEED);
+
+    shell(1, "./faultline hunt --runs 4 --threads 2 --faults kill" + options);
+    shell(1, "./faultline campaign options-nightly.yaml --out out/campaign");
+    search("regressions", Files.readString(directory.resolve("hunt-regressions.txt")));
+    searchFiles(directory.resolve("out"));
+    assertThat(leaks).isEmpty();
+
+    for (String command :
+        List.of(
+            "hunt --out out --resume --runs 5",
+            "hunt --system options.yaml --out out/next --runs 1",
+            "inspect out/latest --at 1s",
+            "explain out/latest --time-limit 5s")) {
+      assertThat(shell(254, "./faultline " + command)).contains("FAULTLINE_SECRET_API_TOKEN");
+      shell(command.startsWith("inspect") ? 0 : 1, ". ./replay.sh; ./faultline " + command);
+    }
+    shell(0, "unset LICENCE PIN CI_TOKEN; ./faultline report out/latest");
+    shell(0, "'" + ROOT + "/docs/ci/remove-unmasked' out");
+    search("regressions", Files.readString(directory.resolve("hunt-regressions.txt")));
+    searchFiles(directory.resolve("out"));
+
+    assertThat(leaks).isEmpty();
+  }
+
+  @Test
+  @Tag("scheduled")
+  void aRunNamesTheFilesThatItCouldNotMask() throws Exception {
+    String options = plantTheOptions(SEED);
+
+    assertThat(shell(1, "./faultline run --keep-data" + options))
+        .containsPattern("could not be masked in\\s+data/n1/database.conf");
+    assertThat(shell(1, "./faultline analyze out/latest")).contains("could not be masked");
+    assertThat(shell(1, "./faultline run --system options.yaml --arguments --pin-secret=7391"))
+        .containsPattern("could not be masked in\\s+history.ndjson");
+  }
+
+  @Test
+  @Tag("scheduled")
+  void aChaosCommandAndRealProcessesPublishNoSecret() throws Exception {
+    String options = plantTheOptions(SEED) + " --cluster process --faults none --duration 1s";
+    String chaos = fill(" --chaos-command 'echo --token=@COMMAND@ {env:PIN}'");
+
+    shell(0, "./faultline run" + options + chaos + " || [ $? -le 2 ]");
+    searchFiles(directory.resolve("out"));
+
+    assertThat(directory.resolve("out/latest/chaos.txt")).hasContent("--token={secret} {secret}");
+    assertThat(leaks).isEmpty();
+  }
+
+  @Test
+  void aRejectedOptionIsQuotedWithoutItsSecret() throws Exception {
+    shell(254, fill("./faultline run --cluster existing --endpoints http://app:@URL@@127.0.0.1:1"));
+    shell(254, fill("./faultline run --api-token=@COMMAND@"));
+
+    assertThat(leaks).isEmpty();
+  }
+
+  /** What stays the same when all secrets change is no checksum of one. */
+  @Test
+  @Tag("scheduled")
+  void noChecksumDependsOnASecret() throws Exception {
+    List<Set<String>> checksums = new ArrayList<>();
+    for (long seed : List.of(SEED, SEED + 100)) {
+      String options = plantTheOptions(seed);
+      shell(1, "rm -rf out hunt-regressions.txt; ./faultline run --events events.txt" + options);
+      shell(1, "./faultline hunt --runs 1 --faults kill" + options);
+      String stored =
+          shell(
+              0,
+              """
+              cat events.txt hunt-regressions.txt out/*.json out/series-state/*
+              cd out/latest; cat checksums.txt host.json results.json
+              """);
+      checksums.add(
+          CHECKSUM.matcher(stored).results().map(MatchResult::group).collect(Collectors.toSet()));
+      shell(0, "rm events.txt");
+    }
+
+    assertThat(checksums.getFirst()).anyMatch(each -> each.length() == 64);
+    assertThat(checksums.getLast()).containsExactlyInAnyOrderElementsOf(checksums.getFirst());
+  }
+
+  @Test
+  @Tag("scheduled")
+  void aFormerIdentifierAcceptsItsFindingButIsNotPublished() throws Exception {
+    assumeTrue(SEED == 1, "the former identifier is known only for the default seed");
+    write("accepted.yaml", FORMER_ID + ": known\n");
+
+    for (String command :
+        List.of(
+            "campaign nightly.yaml",
+            "hunt --system compose.yaml --seed 1 --runs 4 --faults kill --threads 2")) {
+      assertThat(shell(0, "./faultline " + command + " --out out"))
+          .contains("accepted")
+          .doesNotContain(FORMER_ID);
+      shell(1, "grep -r -e " + FORMER_ID + " -e '{crc' out");
+      shell(0, "rm -r out");
+    }
   }
 
   @Test
@@ -196,11 +382,15 @@ class PublishedSecretsIT {
   }
 
   private void write(String name, String template) throws IOException {
+    Files.writeString(directory.resolve(name), fill(template));
+  }
+
+  private String fill(String template) {
     String text = template;
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
       text = text.replace("@" + secret.getKey() + "@", secret.getValue());
     }
-    Files.writeString(directory.resolve(name), text);
+    return text;
   }
 
   /**
