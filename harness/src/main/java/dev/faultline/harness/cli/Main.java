@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -100,8 +101,10 @@ public final class Main {
       }
       PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-      System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
-      System.setErr(TerminalWriter.filter(System.err));
+      // For logging, drivers and libraries.
+      BooleanSupplier isNode = isCheck(args) ? () -> false : PatchedJvmCommand.simulatedThreads();
+      System.setOut(TerminalWriter.filter(System.out, isNode));
+      System.setErr(TerminalWriter.filter(System.err, isNode));
       int status = PatchedJvmCommand.exitStatus(executeCatchingErrors(out, err, args));
       System.out.flush();
       System.err.flush();

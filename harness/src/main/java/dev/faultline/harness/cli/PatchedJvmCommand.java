@@ -16,6 +16,7 @@ import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -51,6 +52,11 @@ final class PatchedJvmCommand {
   /** Returns whether this JVM is the patched child. */
   static boolean isChild() {
     return PatchedJvm.find().filter(PatchedJvm::isThisJvmPatched).isPresent();
+  }
+
+  /** Returns a test of whether the current thread belongs to a simulated process. */
+  static BooleanSupplier simulatedThreads() {
+    return isChild() ? PatchedJvm.find().orElseThrow()::isSimulatedThread : () -> false;
   }
 
   /** Returns whether the command must be re-executed in order to simulate {@code scenario}. */

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,28 +40,41 @@ public final class TerminalWriter extends PrintWriter {
   /**
    * Returns a filtering replacement for {@code System.out} or {@code System.err}. It holds back an
    * incomplete line until it is flushed, because a secret may be written in pieces.
+   *
+   * @param isNode whether the caller is a simulated node. Its writes take virtual time, and go to a
+   *     log that checkers must see unmasked, so they are passed on one by one
    */
-  public static PrintStream filter(PrintStream target) {
+  public static PrintStream filter(PrintStream target, BooleanSupplier isNode) {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
     OutputStream filtering =
-        new ByteArrayOutputStream() {
+        new OutputStream() {
           @Override
-          public synchronized void write(int value) {
+          public void write(int value) {
             write(new byte[] {(byte) value}, 0, 1);
           }
 
           @Override
-          public synchronized void write(byte[] bytes, int offset, int length) {
-            super.write(bytes, offset, length);
-            if (count > 0 && buf[count - 1] == '\n') {
-              flush();
+          public void write(byte[] bytes, int offset, int length) {
+            if (isNode.getAsBoolean()) {
+              forward(new String(bytes, offset, length, UTF_8));
+            } else {
+              line.write(bytes, offset, length);
+              if (length > 0 && bytes[offset + length - 1] == '\n') {
+                flush();
+              }
             }
           }
 
           @Override
-          public synchronized void flush() {
-            String text = ControlCharacters.escape(SecretMask.OUTPUT.mask(toString(UTF_8)));
-            reset();
-            target.writeBytes(text.getBytes(UTF_8));
+          public void flush() {
+            if (!isNode.getAsBoolean()) {
+              forward(SecretMask.OUTPUT.mask(line.toString(UTF_8)));
+              line.reset();
+            }
+          }
+
+          private void forward(String text) {
+            target.writeBytes(ControlCharacters.escape(text).getBytes(UTF_8));
             target.flush();
           }
         };

@@ -56,7 +56,7 @@ class TerminalWriterTest {
   @Test
   void filtersWhatLibrariesPrintToTheStandardStreams() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    PrintStream filter = TerminalWriter.filter(new PrintStream(bytes, true, UTF_8));
+    PrintStream filter = TerminalWriter.filter(new PrintStream(bytes, true, UTF_8), () -> false);
     filter.print("é\u001b[2J\u009b");
     filter.flush();
     assertThat(bytes.toString(UTF_8)).isEqualTo("é\\u001b[2J\\u009b");
@@ -66,12 +66,22 @@ class TerminalWriterTest {
   void masksASecretThatADriverPrintsInPieces() {
     SecretMask.OUTPUT.add(List.of("Vb7qKz2LwX9r"), "password");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    PrintStream filter = TerminalWriter.filter(new PrintStream(bytes, true, UTF_8));
+    PrintStream filter = TerminalWriter.filter(new PrintStream(bytes, true, UTF_8), () -> false);
 
     "login Vb7qKz2LwX9r\n".chars().forEach(filter::write);
     filter.printf("%s%s failed\n", "Vb7q", "Kz2LwX9r");
 
     assertThat(bytes.toString(UTF_8)).isEqualTo("login {secret}\n{secret} failed\n");
+  }
+
+  @Test
+  void passesOnTheWritesOfASimulatedNodeAtOnceAndUnmasked() {
+    SecretMask.OUTPUT.add(List.of("Vb7qKz2LwX9r"), "password");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    TerminalWriter.filter(new PrintStream(bytes, true, UTF_8), () -> true).print("Vb7qKz2LwX9r");
+
+    assertThat(bytes.toString(UTF_8)).isEqualTo("Vb7qKz2LwX9r");
   }
 
   @Test

@@ -59,6 +59,11 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   }
 
   @Override
+  public boolean isSimulatedThread() {
+    return Hooks.isSimulated();
+  }
+
+  @Override
   public Simulator simulator(SystemDescription system, SystemOptions options, Launch launch)
       throws EnvironmentException {
     JavaCommand.of(launch);

@@ -44,6 +44,9 @@ public interface PatchedJvm {
   /** Returns whether this JVM is patched. If it is not, {@link #command} starts one that is. */
   boolean isThisJvmPatched();
 
+  /** Returns whether the current thread belongs to a simulated process. Requires a patched JVM. */
+  boolean isSimulatedThread();
+
   /**
    * Returns the command that starts a patched JVM with this JVM's class path.
    *
