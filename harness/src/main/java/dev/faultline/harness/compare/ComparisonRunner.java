@@ -283,6 +283,7 @@ public final class ComparisonRunner {
       comparison = comparison.withUnmet(unmet);
     }
     comparison = answers.map(comparison::with).orElse(comparison);
+    comparison = AnswerStep.skipReason(plan).map(comparison::withSkippedAnswers).orElse(comparison);
     comparisonSoFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
   }
