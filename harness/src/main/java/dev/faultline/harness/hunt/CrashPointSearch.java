@@ -126,6 +126,9 @@ final class CrashPointSearch {
   static Predicate<CrashPoint> allowedIn(SearchSpace space) {
     List<SimulatorFault> disabled = space.given().value(SimulatorFaultOptions.WITHOUT);
     DiskModel model = space.given().value(SimulatorFaultOptions.DISK_MODEL);
+    boolean usesPosixRules =
+        space.given().value(SimulatorFaultOptions.WITH).contains(SimulatorFault.LOST_RENAMES)
+            && !disabled.contains(SimulatorFault.LOST_RENAMES);
     return point ->
         space.allowsCrashPoints()
             && (point.state().isEmpty() || model != DiskModel.V1)
@@ -137,7 +140,7 @@ final class CrashPointSearch {
                 || point.site().call() != SiteCall.SEND
                 || space.allows(RESET))
             && !(point.leaves(CrashState.POSIX_NAMES)
-                && (model != DiskModel.ALL || disabled.contains(SimulatorFault.LOST_RENAMES)))
+                && (model != DiskModel.ALL || !usesPosixRules))
             && !(point.leaves(CrashState.LAST_WRITE)
                 && disabled.contains(SimulatorFault.WRITE_REORDERING));
   }

@@ -15,6 +15,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.sites.CallSite;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.simulation.sites.SiteReach;
@@ -292,6 +293,7 @@ class CrashPointSearchTest {
   @Test
   void unsyncedDataAtARenameComesFirstAndWhatOnlyPosixPermitsComesLate() {
     generateProgram(1);
+    given = given.withValue(SimulatorFaultOptions.WITH, List.of(SimulatorFault.LOST_RENAMES));
     program.put("rename:db:main/compact@abcdef", List.of(CrashState.OLD_DATA));
 
     hunt(new SiteCoverage(), Shard.UNSHARDED, MAX_RUNS);
@@ -299,6 +301,7 @@ class CrashPointSearchTest {
     assertThat(acted.subList(0, 10))
         .contains("power-loss after rename:db:main/compact@abcdef leaving old-data then check");
     assertThat(acted.subList(0, acted.size() / 2)).noneMatch(point -> point.contains("posix"));
+    assertThat(acted).anyMatch(point -> point.contains("posix"));
   }
 
   @Test
@@ -351,7 +354,12 @@ class CrashPointSearchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ext4, btrfs-names|posix-names", "btrfs, posix-names", "v1, leaving"})
+  @CsvSource({
+    "all, posix-names",
+    "ext4, btrfs-names|posix-names",
+    "btrfs, posix-names",
+    "v1, leaving"
+  })
   void theDiskModelLimitsTheStates(String model, String excluded) {
     generateProgram(1);
     given = given.with(SimulatorFaultOptions.DISK_MODEL, model);
