@@ -4,6 +4,7 @@
 name: ratis-stale-reads
 system: ratis
 cluster: simulated
+emulation: v2
 keys: 1
 readers: 80
 rate: 60

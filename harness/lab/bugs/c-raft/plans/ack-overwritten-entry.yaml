@@ -1,5 +1,6 @@
 # An isolated leader rejoins while its clients still wait for their writes.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

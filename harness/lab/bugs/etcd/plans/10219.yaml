@@ -1,5 +1,6 @@
 # A follower is killed between saving the commit index of a received snapshot and the snapshot itself.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 nodes: 3

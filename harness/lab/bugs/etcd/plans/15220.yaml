@@ -1,5 +1,6 @@
 # Watchers request progress while they catch up.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 workload: watch

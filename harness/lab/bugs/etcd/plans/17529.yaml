@@ -1,5 +1,6 @@
 # Slow watchers fall behind frequent compactions.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 workload: watch

@@ -1,5 +1,6 @@
 # A nearly idle node is killed while it compacts at a deletion.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 200ms
 workload: watch

@@ -1,5 +1,6 @@
 # Watches start at the revision of the last compaction.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 workload: watch

@@ -1,5 +1,6 @@
 # Watches start at the revision of the last compaction, after restarts.
 cluster: simulated
+emulation: v2
 election: 200ms
 workload: watch
 concurrency: 8

@@ -1,5 +1,6 @@
 # Watches of future revisions stay open while their node installs a snapshot.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 workload: watch

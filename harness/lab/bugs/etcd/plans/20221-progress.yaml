@@ -1,5 +1,6 @@
 # Watchers of future revisions request progress.
 cluster: simulated
+emulation: v2
 seed: 1
 election: 500ms
 workload: watch

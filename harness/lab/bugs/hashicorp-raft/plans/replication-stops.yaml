@@ -1,5 +1,6 @@
 # A follower is still down when the leader first tries to send it a snapshot.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,5 +1,6 @@
 # A follower lags until it receives a snapshot, and restarts before it takes its own.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,5 +1,6 @@
 # An isolated leader accepts writes.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: append

@@ -1,5 +1,6 @@
 # Connections between peers break.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: append

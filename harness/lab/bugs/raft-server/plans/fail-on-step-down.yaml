@@ -1,5 +1,6 @@
 # A leader can send but not receive, so its successor commits its writes.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: append

@@ -1,5 +1,6 @@
 # Nodes restart from snapshots.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: fenced-lock

@@ -1,5 +1,6 @@
 # A paused leader resumes after it was replaced.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: register

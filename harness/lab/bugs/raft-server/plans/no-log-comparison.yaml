@@ -1,5 +1,6 @@
 # Nodes that have missed writes take part in elections.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: append

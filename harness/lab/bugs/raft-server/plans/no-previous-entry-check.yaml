@@ -1,5 +1,6 @@
 # An isolated leader returns with uncommitted entries.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 workload: append

@@ -1,5 +1,6 @@
 # Followers rejoin during writes.
 cluster: simulated
+emulation: v2
 concurrency: 6n
 clients: pinned
 rate: 200

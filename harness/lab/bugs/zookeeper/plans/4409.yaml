@@ -1,5 +1,6 @@
 # The leader is killed during writes.
 cluster: simulated
+emulation: v2
 seed: 1
 nodes: 3
 duration: 6s

@@ -35,6 +35,7 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a fault plan against a cluster, on a run's event loop.
@@ -45,6 +46,9 @@ import java.util.function.Supplier;
 public final class PlanRunner {
 
   private static final long EFFECT_POLL_NANOS = Duration.ofMillis(20).toNanos();
+
+  /** A timed restart does not wait for reads, so they begin this much earlier. */
+  private static final Duration READ_LEAD_TIME = Duration.ofSeconds(1);
 
   private final Scheduler loop;
   private final Cluster cluster;
@@ -60,6 +64,7 @@ public final class PlanRunner {
   private final Set<String> heldSteps = new HashSet<>();
   private List<String> failedActions = List.of();
   private String finalRestartId = "";
+  private @Nullable Runnable readsBeforeEachRestart;
 
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
@@ -186,7 +191,11 @@ public final class PlanRunner {
 
   private void passGate(String id, Runnable restart) {
     // Waiting as the last restart cuts other steps short, which an upgrade must not be.
-    suspender.passGate(id.equals(finalRestartId) && restarts.isIdle(), Duration.ZERO, restart);
+    boolean isLast = id.equals(finalRestartId) && restarts.isIdle();
+    suspender.passGate(
+        isLast,
+        Duration.ZERO,
+        isLast ? () -> suspender.checkData(true, Duration.ZERO, restart) : restart);
   }
 
   /** Like {@link #release}, but records the step as skipped for {@code reason}. */
@@ -198,6 +207,12 @@ public final class PlanRunner {
     stepsById.put(step.definition().id(), step);
     if (heldSteps.contains(step.definition().id())) {
       return;
+    }
+    if (readsBeforeEachRestart != null
+        && step.definition().trigger() instanceof Trigger.At(Duration at)
+        && at.compareTo(READ_LEAD_TIME) > 0
+        && step.definition().fault().action().mayRestartTargets()) {
+      context.schedule(at.minus(READ_LEAD_TIME), readsBeforeEachRestart);
     }
     if (step.definition().trigger()
         instanceof Trigger.After(Trigger.Observed event, Duration delay)) {
@@ -318,7 +333,7 @@ public final class PlanRunner {
 
   private List<Step> faultsInProgress() {
     return stepsById.values().stream()
-        .filter(step -> step.isInProgress() && !restarts.isRollbackOrQueued(step))
+        .filter(step -> step.isInProgress() && !restarts.isRollbackOrWaiting(step))
         .toList();
   }
 
@@ -330,6 +345,16 @@ public final class PlanRunner {
   public void gateRestarts(RestartGate gate, String finalRestartId) {
     suspender.setGate(gate);
     this.finalRestartId = finalRestartId;
+  }
+
+  /** Makes changes of version and the final restart wait for {@code check}. */
+  public void checkDataBeforeRestarts(DataCheck check) {
+    suspender.dataCheck = check;
+  }
+
+  /** Runs {@code startReads} shortly before each timed fault that can restart a node. */
+  public void announceRestarts(Runnable startReads) {
+    readsBeforeEachRestart = startReads;
   }
 
   /** Counts a client write that the system has acknowledged. Must be called on the loop. */

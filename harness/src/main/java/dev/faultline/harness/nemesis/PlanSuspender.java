@@ -18,6 +18,9 @@ final class PlanSuspender {
   private final Supplier<List<Step>> faultsInProgress;
   private @Nullable RestartGate gate;
 
+  /** Null if restarts do not wait for reads. */
+  @Nullable DataCheck dataCheck;
+
   PlanSuspender(StepContext context, Supplier<List<Step>> faultsInProgress) {
     this.context = context;
     this.faultsInProgress = faultsInProgress;
@@ -50,6 +53,31 @@ final class PlanSuspender {
                 context.access.loop.post(restart);
               }
             });
+  }
+
+  /**
+   * Runs {@code restart} once the data has been read. The plan is suspended only if that fails
+   * during its faults, or if {@code maxWait} is zero, because the plan is about to end.
+   *
+   * @param isLast see {@link DataCheck#runWithoutFaults}
+   */
+  void checkData(boolean isLast, Duration maxWait, Runnable restart) {
+    DataCheck check = dataCheck;
+    if (check == null) {
+      restart.run();
+      return;
+    }
+    var unused =
+        (maxWait.isZero()
+                ? CompletableFuture.completedFuture(false)
+                : check.tryDuringFaults(isLast))
+            .thenCompose(isDone ->
+                isDone
+                    ? CompletableFuture.completedFuture(null)
+                    : suspend(maxWait)
+                        .thenCompose(suspended -> check.runWithoutFaults(isLast))
+                        .thenRun(this::resume))
+            .thenRun(restart);
   }
 
   /**

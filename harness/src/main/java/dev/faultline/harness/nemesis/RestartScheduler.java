@@ -55,6 +55,8 @@ public final class RestartScheduler {
   private long lastUpgradeNanos;
   private boolean hasRolledBack;
   private boolean isFirstRollback = true;
+  private boolean isRollingBack;
+  private @Nullable RestartInjector awaitingReads;
   private LongPredicate hasServedSince = unused -> true;
   private LongPredicate isUndecided = unused -> false;
 
@@ -126,7 +128,7 @@ public final class RestartScheduler {
         if (restart.isRollback()) {
           awaitService(restart, context.access.loop.nowNanos() + READY_TIMEOUT.toNanos());
         } else {
-          restart.execute();
+          checkDataAndExecute(restart);
         }
       }
       isUpgrading |= restart.changesVersion(); // The steps of an upgrade keep their order.
@@ -167,7 +169,7 @@ public final class RestartScheduler {
     Supplier<CompletionStage<Boolean>> check = fullRollbackCheck;
     if (check == null || !nodes.areAllUpgraded() || nodes.hasCrashed() || newVersionDidNotServe) {
       isFirstRollback = false;
-      rollback.execute();
+      checkDataAndExecute(rollback);
       return;
     }
     fullRollbackCheck = null;
@@ -178,6 +180,30 @@ public final class RestartScheduler {
               newVersionDidNotServe = !Boolean.TRUE.equals(hasServed);
               awaitService(rollback, deadlineNanos);
             });
+  }
+
+  /** Another version may find what this one has lost, so a change of version waits for reads. */
+  private void checkDataAndExecute(RestartInjector restart) {
+    if (!restart.changesVersion() || nodes.hasCrashed() || newVersionDidNotServe || hasRefusal()) {
+      restart.execute();
+      return;
+    }
+    // A full rollback has had its own check.
+    boolean changesDirection = restart.isRollback() != isRollingBack && !nodes.areAllUpgraded();
+    isRollingBack = restart.isRollback();
+    awaitingReads = restart;
+    suspender.checkData(
+        changesDirection,
+        READY_TIMEOUT,
+        () -> {
+          awaitingReads = null;
+          restart.execute();
+        });
+  }
+
+  /** Returns whether a node is down because it has refused its rollback. */
+  public boolean hasRefusal() {
+    return settings.upgradable().stream().anyMatch(nodes::hasRefusedRollback);
   }
 
   /** Returns whether the rollback is called off, so that the new version has to recover. */
@@ -200,9 +226,9 @@ public final class RestartScheduler {
     fullRollbackCheck = check;
   }
 
-  boolean isRollbackOrQueued(Step step) {
+  boolean isRollbackOrWaiting(Step step) {
     return step.injector() instanceof RestartInjector restart
-        && (restart.isRollback() || queue.contains(restart));
+        && (restart.isRollback() || restart == awaitingReads || queue.contains(restart));
   }
 
   /** Counts a read that has returned a value. */

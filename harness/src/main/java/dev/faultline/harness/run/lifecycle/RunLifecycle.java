@@ -26,6 +26,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.nemesis.DataCheck;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.events.FaultReporter;
 import dev.faultline.harness.run.events.NemesisEvents;
@@ -49,11 +50,13 @@ import dev.faultline.harness.run.load.ServiceTracker;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.commands.CommandsWorkload;
@@ -135,6 +138,9 @@ final class RunLifecycle {
   private final Set<String> exitedOnCorruption = new LinkedHashSet<>();
 
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
+
+  /** Whether all keys are read in the background around the restarts that do not wait for that. */
+  private final boolean readsAroundCrashes;
 
   private boolean recovered;
   private boolean stopped;
@@ -306,6 +312,18 @@ final class RunLifecycle {
             ? FinalRestart.hold(request.plan(), scheduler, nemesis)
             : Optional.empty();
     nemesis.onRestart(this::restarting);
+    boolean readsBack = request.scenario().simulatorFaults().emulation().isAtLeast(Emulation.V3);
+    if (readsBack) {
+      nemesis.checkDataBeforeRestarts(new ReadsBeforeRestart());
+    }
+    // Failpoints that take turns have their own reads.
+    this.readsAroundCrashes =
+        readsBack
+            && (request.simulator().isEmpty() || request.simulatesPrograms())
+            && request.plan().steps().stream().noneMatch(FaultStep::hasCrashCheck);
+    if (readsAroundCrashes) {
+      nemesis.announceRestarts(load.readBack()::runInBackground);
+    }
     nemesis
         .restarts()
         .holdRollback(
@@ -398,6 +416,44 @@ final class RunLifecycle {
     }
   }
 
+  private final class ReadsBeforeRestart implements DataCheck {
+    private boolean hasGivenUp;
+
+    @Override
+    public CompletionStage<Boolean> tryDuringFaults(boolean isLast) {
+      return hasGivenUp || (isLast && load.hasFinalRules())
+          ? CompletableFuture.completedFuture(hasGivenUp)
+          : load.readBack().run(() -> false);
+    }
+
+    @Override
+    public CompletionStage<?> runWithoutFaults(boolean isLast) {
+      if (isLast && load.hasFinalRules()) {
+        announce("checking the rules before a restart");
+        return checkAsAtEnd(() -> load.interrupt(() -> checkIdleClients("before a restart")));
+      }
+      long deadlineNanos = scheduler.nowNanos() + request.scenario().recoveryTimeout().toNanos();
+      return load.readBack()
+          .run(() -> scheduler.nowNanos() < deadlineNanos && !isExcused())
+          .thenAccept(isComplete -> {
+            if (!isComplete && !isExcused()) {
+              hasGivenUp = true;
+              recordProperty(
+                  Property.notShown(
+                      "data before a restart",
+                      Cause.UNREADABLE,
+                      "some keys could not be read before a restart, with no fault active"));
+            }
+          });
+    }
+
+    private boolean isExcused() {
+      return hasGivenUp
+          || new ObservedRun().excuse().isPresent()
+          || nemesis.restarts().hasRefusal();
+    }
+  }
+
   private long disturbedUntilNanos() {
     return faults.hasActiveFaults() ? scheduler.nowNanos() : environment.messageFaultsUntilNanos();
   }
@@ -432,6 +488,9 @@ final class RunLifecycle {
     @Override
     public void version(String node, boolean upgraded, Optional<String> reported) {
       Upgrade upgrade = request.upgrade().orElseThrow();
+      if (readsAroundCrashes) {
+        load.readBack().versionChanged();
+      }
       String source = upgraded ? upgrade.to() : upgrade.from();
       recorder.record(
           NemesisEvents.version(scheduler.nowNanos(), node, upgraded, source, reported));
@@ -512,6 +571,14 @@ final class RunLifecycle {
     });
   }
 
+  /** Records what the run could not check. Any thread may call this. */
+  void notChecked(String text) {
+    scheduler.post(() ->
+        recorder.record(
+            NemesisEvents.event(
+                scheduler.nowNanos(), StatsChecker.INCOMPLETE_CHECK_FUNCTION, Json.of(text))));
+  }
+
   private void restarting(String node) {
     hangs.disturbed(scheduler.nowNanos());
     service.restarting(node);
@@ -519,6 +586,9 @@ final class RunLifecycle {
     supervisor.restarting(node);
     replicas.restarting(node);
     setup.restarted(node);
+    if (readsAroundCrashes) {
+      load.readBack().runInBackground();
+    }
   }
 
   /**
@@ -608,7 +678,7 @@ final class RunLifecycle {
     nemesis.checkBeforeFullRollback(
         request.scenario().load().duration(),
         () -> load.hasFinalRules() || hangs.raisesSuspicion(),
-        () -> checkNewVersion(() -> load.interrupt(this::checkIdleClients)));
+        () -> checkNewVersion(() -> load.interrupt(() -> checkIdleClients("on the new version"))));
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
@@ -633,12 +703,17 @@ final class RunLifecycle {
         });
   }
 
-  /**
-   * Checks the new version as the end of a run would, before a full rollback can hide its bugs.
-   * Completes with whether it recovered, in which case {@code checkWorkload} has run.
-   */
+  /** Checks the new version before a full rollback can hide its bugs. */
   private CompletionStage<Boolean> checkNewVersion(Supplier<CompletionStage<?>> checkWorkload) {
     announce("checking the new version before the rollback");
+    return checkAsAtEnd(checkWorkload);
+  }
+
+  /**
+   * Checks the cluster as the end of a run would. Completes with whether it recovered, in which
+   * case {@code checkWorkload} has run.
+   */
+  private CompletionStage<Boolean> checkAsAtEnd(Supplier<CompletionStage<?>> checkWorkload) {
     environment.stopBackgroundFaults();
     Duration timeout = request.scenario().recoveryTimeout();
     return finishSetup()
@@ -662,7 +737,7 @@ final class RunLifecycle {
   }
 
   /** Completes with whether the workload is to continue. */
-  private CompletionStage<Boolean> checkIdleClients() {
+  private CompletionStage<Boolean> checkIdleClients(String when) {
     recovered = true;
     Duration timeout = FINAL_PHASE_TIMEOUT.plus(ClientLoad.maxBackgroundWait(request));
     return serviceCheck
@@ -677,7 +752,7 @@ final class RunLifecycle {
                         load.runFinalReads(Sets.union(exited, exitedOnCorruption), true, timeout)))
         .thenApply(unused -> {
           for (String rule : load.unansweredRules()) {
-            String name = "rule " + rule + " on the new version";
+            String name = "rule " + rule + " " + when;
             recordProperty(
                 Property.notShown(name, Cause.UNREADABLE, "no query succeeded for " + name));
           }
@@ -744,11 +819,7 @@ final class RunLifecycle {
             String warning =
                 problems.getFirst()
                     + " although no fault was injected, which inflates the recovery time; check 'peer-health' in the system file";
-            recorder.record(
-                NemesisEvents.event(
-                    scheduler.nowNanos(),
-                    StatsChecker.INCOMPLETE_CHECK_FUNCTION,
-                    Json.of(warning)));
+            notChecked(warning);
           }
           return null;
         });

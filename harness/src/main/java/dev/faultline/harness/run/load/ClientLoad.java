@@ -13,7 +13,6 @@ import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -64,6 +63,7 @@ public final class ClientLoad {
 
   private final RuleMonitor ruleMonitor = new RuleMonitor();
   private final Trickle trickle;
+  private final ReadBack readBack;
   private final BooleanSupplier holdsWrites;
 
   /** Null unless the final reads are in progress or over. */
@@ -93,6 +93,7 @@ public final class ClientLoad {
     this.nodes = nodes;
     this.trickle = trickle;
     this.holdsWrites = holdsWrites;
+    this.readBack = new ReadBack(request, nodes, scheduler);
     Scenario scenario = request.scenario();
 
     this.interpreter =
@@ -185,6 +186,10 @@ public final class ClientLoad {
     }
   }
 
+  public ReadBack readBack() {
+    return readBack;
+  }
+
   int concurrency() {
     return request.scenario().load().concurrency();
   }
@@ -202,12 +207,11 @@ public final class ClientLoad {
       operations =
           new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
-    if (request.plan().steps().stream().anyMatch(FaultStep::hasCrashCheck)) {
-      operations = new WithoutOperations(operations, this::isHeld);
-    }
+    operations =
+        new WithoutOperations(operations, each -> isHeld(each) || readBack.wouldCoverLoss(each));
     Generator paced =
         new SuspendableGenerator(operations.stagger(load.rate()), trickle::delaysNextOperation);
-    remainingOperations = () -> paced;
+    remainingOperations = () -> readBack.addTo(paced);
     forwardEndOf(resume());
     return ended;
   }

@@ -78,12 +78,11 @@ class ClientRollbackTest {
       boolean isHarmless = store.bug == Bug.NONE || store.bug == Bug.SLOW_JOBS;
       boolean isRight =
           isHarmless
-              ? List.of(without, with).stream().allMatch(Verdict.valid()::equals)
+              ? List.of(without, with, new Store(seed).run("mixed")).stream()
+                      .allMatch(Verdict.valid()::equals)
                   && store.rollbacks == 3
               : !without.equals(Verdict.valid()) && with.getClass() == without.getClass();
-      // The workload need not return to an old key before the rollback.
-      boolean wasMet = store.bug != Bug.HIDES_OLD_KEYS || store.hasHiddenKey;
-      if (!isRight && wasMet) {
+      if (!isRight) {
         wrong.add(
             "seed %d, %s: %s, but with a rollback %s%n".formatted(seed, store.bug, without, with));
       }
@@ -105,7 +104,6 @@ class ClientRollbackTest {
     private final Map<String, Long> usedNanos = new HashMap<>();
     private final Map<Json, Long> doneNanosByJob = new LinkedHashMap<>();
     private int rollbacks;
-    private boolean hasHiddenKey;
     private int requestsSinceUpgrade;
 
     Store(int seed) {
@@ -181,7 +179,6 @@ class ClientRollbackTest {
       long now = environment.scheduler.nowNanos();
       boolean isOld = now - usedNanos.getOrDefault(key, now) > Duration.ofSeconds(8).toNanos();
       boolean isHidden = has(Bug.HIDES_OLD_KEYS) && isOld && values.containsKey(key);
-      hasHiddenKey |= isHidden;
       return isHidden ? absent : values.getOrDefault(key, absent);
     }
 
