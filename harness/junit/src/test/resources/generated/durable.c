@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { SYNCED, SYNCED_AFTER_RENAME, BY_FAULTLINE, UNSYNCED, UNSYNCED_BEFORE_RENAME };
+enum { SYNCED, SYNCED_AFTER_RENAME, BY_FAULTLINE, BY_SCRIPT, UNSYNCED, UNSYNCED_BEFORE_RENAME };
 enum { KEYS = 65536, START = KEYS - 1, OLD_KEY_DISTANCE = 4 };
 typedef struct { long key, value, check; } Record;
 
@@ -43,7 +43,7 @@ static void format(void) {
   unlink("log");
   int renames = FORMAT == SYNCED_AFTER_RENAME || FORMAT == UNSYNCED_BEFORE_RENAME;
   int fd = open(renames ? "meta.tmp" : "meta", O_WRONLY | O_CREAT, 0644);
-  require(FORMAT != BY_FAULTLINE && write(fd, "kv1", 3) == 3 && !(renames && rename("meta.tmp", "meta")));
+  require(FORMAT != BY_FAULTLINE && FORMAT != BY_SCRIPT && write(fd, "kv1", 3) == 3 && !(renames && rename("meta.tmp", "meta")));
   if (FORMAT < UNSYNCED) require(!fsync(fd));
 }
 

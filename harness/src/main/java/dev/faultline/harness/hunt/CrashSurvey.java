@@ -10,7 +10,6 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultSequence;
-import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -120,18 +119,5 @@ final class CrashSurvey {
             .filter(CrashPointSearch.allowedIn(space))
             .map(point -> point.failpoint(1, /* inRecovery= */ false, withBareMajority))
             .toList());
-    if (!run.isSmall
-        && suitsUnsyncedStartup(space)
-        && run.draws(SimulatorFault.UNSYNCED_STARTUP.label())) {
-      run.enable(SimulatorFault.UNSYNCED_STARTUP);
-    }
-  }
-
-  /**
-   * An application is left out, because its first start mostly initializes a third-party database.
-   */
-  static boolean suitsUnsyncedStartup(SearchSpace space) {
-    return CrashPointSearch.allowedIn(space).test(COMMON_POINTS.getFirst())
-        && !space.workloads().containsKey(RulesWorkload.NAME);
   }
 }

@@ -30,12 +30,6 @@ final class RunPlanner {
   private static final int EARLY_RUNS = 6;
 
   /**
-   * The position of a second survey, which can lose the files of the first start. In the first
-   * survey, such a bug would end the run at once, and hide the other crash points.
-   */
-  private static final int STARTUP_SURVEY = 12;
-
-  /**
    * A run that is ready to start.
    *
    * @param derived its plan if it follows an earlier run; empty if it is to be generated
@@ -150,13 +144,8 @@ final class RunPlanner {
       long position = ++plannedPosition;
       long number = (position - 1) * shard.shardCount() + shard.number();
       Seed runSeed = seed.fork("run " + number);
-      if (position == STARTUP_SURVEY
-          && CrashSurvey.suitsUnsyncedStartup(guidance.generator.space())) {
-        ready.add(new PlannedRun(number, runSeed, Optional.empty(), CrashSurvey.FORCED));
-      } else {
-        Map<String, Double> factors = factors(position);
-        ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), factors));
-      }
+      Map<String, Double> factors = factors(position);
+      ready.add(new PlannedRun(number, runSeed, derive(position, runSeed), factors));
     }
   }
 

@@ -96,7 +96,7 @@ public record SimulatorFaultOptions(
               "emulation",
               "VERSION",
               Emulation.LATEST.label(),
-              "Version of the emulation of Docker and TCP. Runs that earlier releases stored use v1.",
+              "Version of the simulation. Runs that earlier releases stored use v1 or v2.",
               (given, unused) ->
                   ScenarioKey.parseChoice(given.text(), Emulation.values(), Emulation::label),
               version -> version == Emulation.LATEST ? "" : version.label())
@@ -130,7 +130,9 @@ public record SimulatorFaultOptions(
         (diskModel != DiskModel.V1 || enabled.contains(SimulatorFault.WRITE_REORDERING))
             && !disabled.contains(SimulatorFault.WRITE_REORDERING),
         enabled.contains(SimulatorFault.LOST_RENAMES)
-            && !disabled.contains(SimulatorFault.LOST_RENAMES));
+            && !disabled.contains(SimulatorFault.LOST_RENAMES),
+        emulation.isAtLeast(Emulation.V3) && !disabled.contains(SimulatorFault.UNSYNCED_STARTUP),
+        !emulation.isAtLeast(Emulation.V3));
   }
 
   private static Optional<String> unusedReason(Scenario scenario) {

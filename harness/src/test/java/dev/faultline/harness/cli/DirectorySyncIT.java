@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.DiskFaultSupport;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,10 +38,21 @@ class DirectorySyncIT {
   /** Keeps each value in a file, which it replaces with a rename. It stops at any disk error. */
   public static final class Server {
 
-    /** Takes the port, the data directory, and whether to sync that directory. */
+    /**
+     * Takes the port, the data directory, and whether to sync that directory. With a fourth
+     * argument, it discards its data unless it finds a file that its first start has not synced.
+     */
     public static void main(String[] arguments) throws IOException {
       Path data = Path.of(arguments[1]);
       boolean syncsDirectory = Boolean.parseBoolean(arguments[2]);
+      Path format = data.resolve("format");
+      if (arguments.length > 3
+          && (!Files.exists(format) || !Files.readString(format).equals("1"))) {
+        for (File file : Objects.requireNonNull(data.toFile().listFiles())) {
+          Files.delete(file.toPath());
+        }
+        Files.writeString(format, "1");
+      }
       sync(data); // The previous process may have died between a rename and its sync.
       HttpServer server =
           HttpServer.create(
@@ -122,7 +135,23 @@ class DirectorySyncIT {
             "--duration=10s");
 
     assertThat(ended.status()).as(ended.screen()).isEqualTo(INVALID);
-    assertThat(ended.screen()).containsIgnoringWhitespaces("faults in between: power loss");
+    assertThat(ended.screen()).containsIgnoringWhitespaces("with the power: the rename to key");
+  }
+
+  @Tag("deterministic")
+  @Test
+  void theJavaSimulatorLosesWhatTheFirstStartDidNotSync() throws Exception {
+    var ended =
+        run(
+            true,
+            "--cluster=simulated",
+            "--arguments=format",
+            "--faults=none",
+            "--failpoint=power-loss after rename leaving old-data call 5 for 500ms",
+            "--duration=4s");
+
+    assertThat(ended.status()).as(ended.screen()).isEqualTo(INVALID);
+    assertThat(ended.screen()).containsIgnoringWhitespaces("to format");
   }
 
   @Tag("deterministic")

@@ -139,7 +139,7 @@ class GeneratedVerdictsIT {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
       RestartCase store =
           new RestartCase(seed, Files.createDirectory(directory.resolve("" + seed)));
-      if (ONLY.matcher(store.toString()).find() && store.isSupported()) {
+      if (ONLY.matcher(store.toString()).find()) {
         int exitCode = store.execute();
         counts.merge(store.expectedExitCode() == 0 ? "must pass" : "must fail", 1, Integer::sum);
         if (exitCode != store.expectedExitCode()) {

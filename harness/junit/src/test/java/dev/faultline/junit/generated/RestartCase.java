@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ final class RestartCase {
         Behavior.pick(
             isBuggy && isFirstStart
                 ? new String[] {"UNSYNCED", "UNSYNCED_BEFORE_RENAME"}
-                : new String[] {"SYNCED", "SYNCED_AFTER_RENAME", "BY_FAULTLINE"},
+                : new String[] {"SYNCED", "SYNCED_AFTER_RENAME", "BY_FAULTLINE", "BY_SCRIPT"},
             random);
     // A single power loss may keep what was not synced, so that story needs several runs.
     this.command =
@@ -96,16 +97,11 @@ final class RestartCase {
     options.put("duration", isFirstStart ? "3s" : "8s");
     options.put(story.option.split("=", 2)[0], story.option.split("=", 2)[1]);
     if (isUpgrade) {
-      options.put("upgrade-to", directory.resolve("store-2").toString());
+      options.put("upgrade-to", directory.resolve("start-2").toString());
     } else if (story.option.startsWith("faults")) {
       options.put("every", "1500ms");
       options.put("fault-duration", "200ms");
     }
-  }
-
-  /** Returns whether Faultline finds this store's bug, if it has one. */
-  boolean isSupported() {
-    return !isBuggy || Boolean.getBoolean("verdicts.unsupported");
   }
 
   /** Returns the exit code that the command must have. */
@@ -121,7 +117,7 @@ final class RestartCase {
         directory.resolve("store.yaml"),
         """
         name: store
-        program: ./store-1
+        program: ./start-1
         arguments: ["{client.port}", "{data}", "{clients:PORT}"]
         peers: direct
         http:
@@ -166,6 +162,18 @@ final class RestartCase {
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     assertThat(compiler.waitFor()).isZero();
+    // Set-up scripts do not sync. On real nodes, they have to.
+    String setUp =
+        format.equals("BY_SCRIPT")
+            ? "[ -e \"$2/log\" ] || printf kv1 > \"$2/meta\"\n"
+                + (command == Command.RUN_OF_PROCESSES ? "sync \"$2/meta\"\n" : "")
+            : "";
+    Path script =
+        Files.writeString(
+            directory.resolve("start-" + version),
+            "#!/bin/sh\n%sexec '%s' \"$@\"\n"
+                .formatted(setUp, directory.resolve("store-" + version)));
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 
   private int withOptions(String... command) {

@@ -84,7 +84,7 @@ public enum SimulatorFault {
   /** Enabled or disabled; it has no rate. */
   UNSYNCED_STARTUP(
       1,
-      "Let a power loss undo what a node wrote without a sync during its first start. Otherwise, those changes are durable when the workload begins.");
+      "Let a power loss undo what a server wrote without a sync during its first start. Enabled by default.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);

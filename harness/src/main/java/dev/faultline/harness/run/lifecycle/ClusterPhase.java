@@ -46,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -327,12 +328,21 @@ public record ClusterPhase(
   private final class ClusterEventHandler implements ClusterEvents {
 
     private final Set<String> nondeterminism = new LinkedHashSet<>();
+    private final Set<String> keptWrites = ConcurrentHashMap.newKeySet();
     private final Set<Path> hostFiles = new LinkedHashSet<>();
     private final Set<String> ignoredFeatures = new TreeSet<>();
 
     @Override
     public void diskLost(String node, List<DiskLoss> losses) {
       interruptions.deliver(lifecycle -> lifecycle.diskLost(node, losses));
+    }
+
+    @Override
+    public void writesKept(String node, String reason) {
+      String text = "a power loss of %s may have kept unsynced data: %s".formatted(node, reason);
+      if (keptWrites.add(text)) {
+        interruptions.deliver(lifecycle -> lifecycle.notChecked(text));
+      }
     }
 
     @Override

@@ -265,6 +265,11 @@ public record ClusterStart(
     }
 
     @Override
+    public void writesKept(String node, String reason) {
+      delegate.writesKept(node, reason);
+    }
+
+    @Override
     public void diskLost(String node, List<DiskLoss> losses) {
       delegate.diskLost(node, losses);
     }

@@ -42,6 +42,9 @@ public interface ClusterEvents {
   /** Reports what a power loss has done to a node's disk. */
   default void diskLost(String node, List<DiskLoss> losses) {}
 
+  /** Reports why a power loss could not undo some of a node's unsynced changes. */
+  default void writesKept(String node, String reason) {}
+
   /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
    * observations say nothing about the system under test.

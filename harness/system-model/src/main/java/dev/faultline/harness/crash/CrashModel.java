@@ -1,5 +1,7 @@
 package dev.faultline.harness.crash;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.nemeses.CrashState;
@@ -43,6 +45,7 @@ public final class CrashModel implements Closeable {
   static final int MAX_DIRTY_FILES = 4096;
 
   private static final int MAX_CLEAN_FILES = 8;
+  private static final long NAMES = -1;
 
   private static final String MODE_ATTRIBUTE = "unix:mode";
   private static final int OWNER_READ_WRITE = 0600;
@@ -117,7 +120,7 @@ public final class CrashModel implements Closeable {
 
   private final DataFile.Opener opener;
   private final UnsyncedEntries entries;
-  private final Journal journal = new Journal();
+  private final Journal journal;
   private final CrashRules rules;
   private Listener listener = (call, file, offset, length) -> {};
 
@@ -127,6 +130,14 @@ public final class CrashModel implements Closeable {
   /** The files that were synced last, by inode number. They stay open for their next write. */
   private final Map<Long, DataFile> cleanFiles = new LinkedHashMap<>();
 
+  /** The inode numbers of the files that each writer has changed; {@link #NAMES} for entries. */
+  private final SetMultimap<Object, Long> changesByWriter = LinkedHashMultimap.create();
+
+  private @Nullable Object writer;
+
+  /** Why changes have become durable that no program has synced. */
+  private final Set<String> keptWrites = new LinkedHashSet<>();
+
   /**
    * Creates a model in which the current contents of {@code directory} are durable. Until their
    * removal is durable, files are kept in a sibling directory whose name ends in {@code .attic}.
@@ -135,6 +146,7 @@ public final class CrashModel implements Closeable {
     this.directory = directory.toRealPath();
     this.rules = rules;
     this.opener = opener;
+    this.journal = new Journal(rules.isEarlierRelease);
     this.entries =
         new UnsyncedEntries(
             this.directory,
@@ -145,6 +157,17 @@ public final class CrashModel implements Closeable {
   /** Replaces the observer of changes. Initially there is none. */
   public void setListener(Listener observer) {
     listener = observer;
+  }
+
+  /** Attributes the next changes to {@code next}, for {@link #syncChangesOf}; null to nobody. */
+  public void setWriter(@Nullable Object next) {
+    writer = next;
+  }
+
+  private void attribute(long inode) {
+    if (writer != null) {
+      changesByWriter.put(writer, inode);
+    }
   }
 
   /** Returns the real path of the data directory. */
@@ -248,9 +271,11 @@ public final class CrashModel implements Closeable {
 
   private UnsyncedFile undoLogOf(Path path, long inode) throws IOException {
     resolvePendingChange();
+    attribute(inode);
     UnsyncedFile known = files.get(inode);
     if (known == null) {
       if (files.size() >= MAX_DIRTY_FILES) {
+        keptWrites.add("more than " + MAX_DIRTY_FILES + " files were unsynced");
         forget(files.keySet().iterator().next());
       }
       DataFile clean = cleanFiles.remove(inode);
@@ -310,6 +335,7 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     if (isBelowDataDirectory(entry)) {
       listener.beforeChange("create", entry, 0, 0);
+      attribute(NAMES);
       entries.beforeCreate(entry);
     }
   }
@@ -319,6 +345,7 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     if (isBelowDataDirectory(entry)) {
       listener.beforeChange("remove", entry, 0, 0);
+      attribute(NAMES);
       closeCleanFiles(); // A handle would keep the space of a removed file in use.
       entries.beforeRemove(entry);
     }
@@ -338,9 +365,11 @@ public final class CrashModel implements Closeable {
     resolvePendingChange();
     if (isBelowDataDirectory(from) && isBelowDataDirectory(to)) {
       listener.beforeRename(from, to);
+      attribute(NAMES);
       closeCleanFiles();
       entries.beforeRename(from, to, isExchange);
     } else if (isBelowDataDirectory(from) || isBelowDataDirectory(to)) {
+      keptWrites.add("a file was moved to or from another disk");
       entries.commit(journal.mark()); // It cannot be undone, so neither can anything before it.
     }
   }
@@ -377,7 +406,9 @@ public final class CrashModel implements Closeable {
     if (dirty != null && change.isRename() && backup != null) {
       dirty.noteReplacement(change.sequence);
     }
-    entries.trim();
+    if (entries.trim()) {
+      keptWrites.add("too many creations, renames or removals were unsynced");
+    }
   }
 
   // Syncs.
@@ -437,6 +468,34 @@ public final class CrashModel implements Closeable {
   /** Makes all changes so far durable, except for data whose sync has failed. */
   public void syncAll() throws IOException {
     complete(beginSyncAll());
+  }
+
+  /** Makes the files that {@code process} has changed durable, with all names so far. */
+  public void syncChangesOf(Object process) throws IOException {
+    Set<Long> inodes = changesByWriter.removeAll(process);
+    if (!inodes.isEmpty()) {
+      List<Part> parts = new ArrayList<>(beginSyncAll().parts);
+      parts.removeIf(part -> part instanceof WholeFile file && !inodes.contains(file.inode));
+      complete(new Sync(parts));
+    }
+  }
+
+  /** Like {@link #syncAll}, if it is unknown whether a program has asked for that. */
+  public void keepAll(String reason) throws IOException {
+    if (!exposure().isEmpty()) {
+      keptWrites.add(reason);
+    }
+    syncAll();
+  }
+
+  /**
+   * Returns why the latest power loss could not undo some changes that no program had synced. Each
+   * reason is a clause.
+   */
+  public List<String> takeKeptWrites() {
+    List<String> reasons = List.copyOf(keptWrites);
+    keptWrites.clear();
+    return reasons;
   }
 
   /**
@@ -586,6 +645,9 @@ public final class CrashModel implements Closeable {
   }
 
   private List<DiskLoss> apply(PowerLoss loss) throws IOException {
+    if (files.values().stream().anyMatch(UnsyncedFile::hasExceededLimit)) {
+      keptWrites.add("a file had more than 64 MiB of unsynced changes");
+    }
     List<DiskLoss> losses;
     try {
       losses = loss.applyToFiles();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * What a power loss leaves of the unsynced changes to one file. The kernel writes each block back
@@ -223,6 +224,17 @@ final class FileOutcome {
   long newestData() {
     int index = ranges.isEmpty() ? completeCount - 1 : ranges.getLast().index;
     return index < 0 ? -1 : log.get(index).sequence();
+  }
+
+  /** Returns the number of the newest write that survives in newly allocated blocks, or -1. */
+  long newestAllocation() {
+    return IntStream.concat(
+            IntStream.range(0, completeCount), ranges.stream().mapToInt(Range::index))
+        .mapToObj(log::get)
+        .filter(file::allocates)
+        .mapToLong(UnsyncedWrite::sequence)
+        .max()
+        .orElse(-1);
   }
 
   /** Returns the oldest truncation or allocation that is lost. */

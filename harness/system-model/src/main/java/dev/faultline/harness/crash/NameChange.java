@@ -69,6 +69,12 @@ final class NameChange {
   /** Whether {@link #movesInto} a directory that has been synced. The new name is then durable. */
   boolean hasDurableTarget;
 
+  /**
+   * btrfs has logged it along with another change, unless it had committed the one with this number
+   * before. -1 if there is none.
+   */
+  long loggedWith = -1;
+
   /** The entries and the targets that it involves. */
   final List<Object> subjects = new ArrayList<>();
 

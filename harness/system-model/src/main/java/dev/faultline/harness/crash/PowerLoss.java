@@ -7,6 +7,7 @@ import static dev.faultline.checkers.faults.FileSystemType.XFS;
 import static dev.faultline.harness.crash.DataFile.BLOCK_BYTES;
 
 import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.nemeses.CrashState;
 import java.io.IOException;
@@ -85,12 +86,16 @@ final class PowerLoss {
   }
 
   /**
-   * Chooses a state that {@link CrashModel#exposure} has listed. If the user has named a file
-   * system that cannot leave it, the nearest state that it can leave is chosen.
+   * Chooses a state that {@link CrashModel#exposure} has listed. If no file system can leave it, or
+   * not the one that the user has named, the nearest possible state is chosen.
    */
   void choose(CrashState state, CrashRules rules) throws IOException {
     choose(state);
-    if (narrowDown(rules) || rules.model.fileSystems().size() > 1) {
+    if (narrowDown(rules)
+        || (rules.model.fileSystems().size() > 1
+            && (state == CrashState.POSIX_NAMES
+                || rules.isEarlierRelease
+                || !new DiskLosses(losses()).fileSystems().isEmpty()))) {
       return;
     }
     choose(state == CrashState.OLD_DATA ? CrashState.ZEROS : CrashState.OLD_DATA);
@@ -136,7 +141,7 @@ final class PowerLoss {
   }
 
   private void loseAll(FileSystemType type) throws IOException {
-    keepMetadata(journal.committedMark(type), change -> change.isDurableOn(type, journal));
+    keepMetadata(journal.committedMark(type), change -> survives(change, type, 0));
     losesMappedPages = Optional.of(true);
   }
 
@@ -148,12 +153,12 @@ final class PowerLoss {
           case 1 -> randomMark(committed);
           default -> journal.mark();
         };
-    boolean keepsLoggedNames = (type == BTRFS || type == POSIX) && random.nextBoolean();
+    boolean keepsLoggedNames =
+        (type == POSIX || (type == BTRFS && journal.isEarlierRelease)) && random.nextBoolean();
     keepMetadata(
         mark,
         change ->
-            change.sequence < mark
-                || change.isDurableOn(type, journal)
+            survives(change, type, mark)
                 || (keepsLoggedNames
                     && journal.mayBeLogged(change.sequence)
                     && random.nextBoolean()));
@@ -165,6 +170,13 @@ final class PowerLoss {
         outcome.keepScattered(random, mark, type != BTRFS, reorders);
       }
     }
+  }
+
+  /** Returns whether a file system that has committed up to {@code mark} keeps a change. */
+  private boolean survives(NameChange change, FileSystemType type, long mark) {
+    return change.sequence < mark
+        || change.isDurableOn(type, journal)
+        || (type == BTRFS && change.loggedWith >= mark);
   }
 
   /** Returns the number of a random change that is not yet committed. */
@@ -243,9 +255,9 @@ final class PowerLoss {
     long mark = journal.committedMark(type);
     for (FileOutcome outcome : visibleFiles) {
       long newest =
-          type == BTRFS
-              ? Math.max(outcome.newestSize(), outcome.newestData())
-              : outcome.newestSize();
+          Math.max(
+              outcome.newestSize(),
+              type == BTRFS ? outcome.newestData() : outcome.newestAllocation());
       mark = Math.max(mark, type == BTRFS && newest < outcome.file.loggedMark() ? 0 : newest);
     }
     for (NameChange change : names) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -195,11 +196,13 @@ final class UnsyncedEntries {
     entries.getFirst().attach(kind == Kind.EXCHANGE ? last : null);
   }
 
-  /** Makes the oldest changes durable while the log exceeds its limits. */
-  void trim() throws IOException {
+  /** Makes the oldest changes durable while the log exceeds its limits. Returns whether it did. */
+  boolean trim() throws IOException {
+    int size = log.size();
     while (log.size() > MAX_CHANGES || backupBytes > MAX_BACKUP_BYTES) {
       commit(log.get((log.size() - 1) / 2).sequence + 1);
     }
+    return log.size() < size;
   }
 
   private static boolean exists(Path path) {
@@ -254,8 +257,42 @@ final class UnsyncedEntries {
       }
     }
     markSynced(BTRFS, logged::contains);
+    if (!journal.isEarlierRelease) {
+      logParents(
+          isOwn.or(change ->
+              directory != null && change.sequence < mark && change.movesOutOf(directory)),
+          mark);
+    }
     markSynced(POSIX, isOwn.and(NameChange::addsName).or(staysInside));
     dropDurable();
+  }
+
+  /**
+   * If a file has gained or lost a name, btrfs logs its old and new directories along with it, and
+   * with them all new directories above and below. See {@code btrfs_log_all_parents}.
+   *
+   * @param isSynced selects the changes of the files that a sync logs
+   */
+  private void logParents(Predicate<NameChange> isSynced, long mark) {
+    Map<Directory, Long> logged = new HashMap<>();
+    for (NameChange change : log.reversed()) {
+      long cause =
+          change.kind == Kind.CREATE
+              ? logged.getOrDefault(change.targets.getFirst().directory(), -1L)
+              : isSynced.test(change) ? change.sequence : -1;
+      change.entries.forEach(entry -> logged.merge(entry.parent(), cause, Math::max));
+    }
+    for (NameChange change : log) {
+      if (change.sequence < mark) {
+        for (Directory.Entry entry : change.entries) {
+          change.loggedWith = Math.max(change.loggedWith, logged.getOrDefault(entry.parent(), -1L));
+        }
+        Directory created = change.targets.getFirst().directory();
+        if (change.kind == Kind.CREATE && created != null) {
+          logged.merge(created, change.loggedWith, Math::max);
+        }
+      }
+    }
   }
 
   /** Returns the changes to a file's names, except those that a later rename has superseded. */

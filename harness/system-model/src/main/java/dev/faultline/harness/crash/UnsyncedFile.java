@@ -5,12 +5,14 @@ import static dev.faultline.harness.crash.DataFile.alignDown;
 import static dev.faultline.harness.crash.DataFile.alignUp;
 
 import com.google.common.math.LongMath;
+import dev.faultline.checkers.faults.FileSystemType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +52,9 @@ final class UnsyncedFile {
   private long logBytes;
   private final Journal journal;
 
+  /** The numbers of the writes into holes or preallocated blocks, which change metadata too. */
+  private final NavigableSet<Long> allocatingWrites = new TreeSet<>();
+
   /** The resizes before this mark are durable, although older writes are not. */
   private long syncedResizeMark;
 
@@ -80,6 +85,9 @@ final class UnsyncedFile {
 
   /** Whether the coming power loss tears the latest write, and keeps all earlier ones. */
   private boolean tearsAtPowerLoss;
+
+  /** Whether {@link #MAX_LOG_BYTES} has made changes durable since the last sync. */
+  private boolean hasExceededLimit;
 
   UnsyncedFile(DataFile file, Journal journal) {
     this.journal = journal;
@@ -137,13 +145,18 @@ final class UnsyncedFile {
     UnsyncedWrite write = UnsyncedWrite.save(journal.append(), file, from, to, kind, MAX_LOG_BYTES);
     if (write != null) {
       appendToUndoLog(write);
+      if (!journal.isEarlierRelease && write.mayAllocate(file)) {
+        allocatingWrites.add(write.sequence());
+      }
     } else {
+      hasExceededLimit = true;
       commitBefore(journal.mark());
       if (kind == UnsyncedWrite.Kind.RESIZE && mappedPages != null) {
         mappedPages.truncate(from);
       }
     }
     while (!log.isEmpty() && logBytes + (long) syncedBlocks.size() * BLOCK_BYTES > MAX_LOG_BYTES) {
+      hasExceededLimit = true;
       commitBefore(log.get(log.size() / 2).sequence() + 1);
     }
   }
@@ -211,12 +224,24 @@ final class UnsyncedFile {
 
   // Syncs.
 
-  /** Commits the journal up to the latest change of the size in a range, before {@code mark}. */
+  /**
+   * Commits the journal up to the latest change of the size or blocks of a range, before {@code
+   * mark}.
+   */
   void commitSize(long mark, long from, long to) {
     for (UnsyncedWrite change : log.reversed()) {
+      if (!journal.isEarlierRelease
+          && change.sequence() < mark
+          && change.changesSize()
+          && change.to() <= alignUp(change.fileSizeBefore())) {
+        // ext4 records an append within the last block at once, so a sync of any range commits it.
+        journal.commit(FileSystemType.EXT4, change.sequence() + 1);
+      }
       if (change.sequence() < mark
           && (change.isMetadata()
-              || (change.changesSize() && change.from() < to && change.to() > from))) {
+              || ((change.changesSize() || allocates(change))
+                  && change.from() < to
+                  && change.to() > from))) {
         journal.commit(change.sequence() + 1);
         return;
       }
@@ -226,6 +251,7 @@ final class UnsyncedFile {
   /** Commits the changes before position {@code mark}, and the current contents of all mappings. */
   void sync(long mark) throws IOException {
     commitBefore(mark);
+    hasExceededLimit = false;
     failedSize = null;
     if (mappedPages != null) {
       mappedPages.syncAll();
@@ -318,6 +344,7 @@ final class UnsyncedFile {
     summarizeLog();
     long oldest = log.isEmpty() ? journal.mark() : log.getFirst().sequence();
     syncedBlocks.values().removeIf(block -> block.mark <= oldest);
+    allocatingWrites.headSet(oldest).clear();
   }
 
   /** Handles a failed sync of a range. If other parts of the file are dirty too, all stay dirty. */
@@ -370,6 +397,14 @@ final class UnsyncedFile {
   /** Returns the changes, the oldest first. The caller must not modify the list. */
   List<UnsyncedWrite> log() {
     return log;
+  }
+
+  boolean allocates(UnsyncedWrite write) {
+    return allocatingWrites.contains(write.sequence());
+  }
+
+  boolean hasExceededLimit() {
+    return hasExceededLimit;
   }
 
   long syncedResizeMark() {

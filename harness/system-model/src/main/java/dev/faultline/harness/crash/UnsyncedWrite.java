@@ -95,6 +95,18 @@ record UnsyncedWrite(
     return isMetadata() || to > fileSizeBefore;
   }
 
+  /**
+   * Returns whether it is an overwrite that ends in a block of zeros. Such a block is taken for a
+   * hole, because the host's file system must not affect a run. The write must not have begun.
+   */
+  boolean mayAllocate(DataFile file) throws IOException {
+    if (changesSize() || to == from) {
+      return false;
+    }
+    byte[] block = file.readBlock((to - 1) / BLOCK_BYTES);
+    return Arrays.equals(block, 0, block.length, ZEROS, 0, block.length);
+  }
+
   boolean isTruncation() {
     return isResize() && from < fileSizeBefore;
   }

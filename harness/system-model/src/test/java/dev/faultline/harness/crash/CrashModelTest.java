@@ -329,6 +329,7 @@ class CrashModelTest {
     loseAll();
 
     assertThat(read("pages")).isEqualTo("n".repeat(length));
+    assertThat(model.takeKeptWrites()).singleElement().asString().contains("64 MiB");
   }
 
   @Test
@@ -461,6 +462,18 @@ class CrashModelTest {
     assertThat(read("log")).isEqualTo("old");
   }
 
+  @Test
+  void aSyncedWriteIntoAPreallocatedBlockLeavesEarlierRenamesToBtrfs() throws IOException {
+    Files.write(root.resolve("wal"), new byte[8192]);
+    Files.writeString(root.resolve("state.tmp"), "new");
+    rename("state.tmp", "state");
+    write("wal", 0, "record");
+    Path wal = root.resolve("wal");
+    model.complete(model.beginSync(wal, CrashModel.inode(wal), /* isDataOnly= */ true));
+
+    assertThat(leave(CrashState.BTRFS_NAMES)).contains("the rename to state [BTRFS]");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "OLD_DATA, '', 'unsynced writes to state [XFS, BTRFS]'",
@@ -509,6 +522,7 @@ class CrashModelTest {
     model.resolvePendingChange();
 
     assertThat(root.resolveSibling("n1.attic").toFile().list()).hasSizeLessThanOrEqualTo(2);
+    assertThat(model.takeKeptWrites()).singleElement().asString().contains("removals");
   }
 
   @Test

@@ -50,6 +50,41 @@ record FileOperation(Kind kind, String path, String other, int offset, int lengt
     return new Generator(new SplittableRandom(seed)).generate();
   }
 
+  private boolean changesName() {
+    return List.of(Kind.CREATE, Kind.LINK, Kind.RENAME, Kind.REMOVE, Kind.MKDIR).contains(kind);
+  }
+
+  private boolean syncsOneFile() {
+    return kind == Kind.FSYNC || kind == Kind.FDATASYNC || kind == Kind.DSYNC_WRITE;
+  }
+
+  /** Returns the first program from {@code seed} that changes two names and then syncs a file. */
+  static List<FileOperation> generateWithNames(long seed) {
+    for (SplittableRandom random = new SplittableRandom(seed); ; ) {
+      List<FileOperation> program = new ArrayList<>(generate(random.nextLong()));
+      program.removeIf(each -> each.kind == Kind.COMMIT || each.kind == Kind.WRITEBACK);
+      int names = 0;
+      for (FileOperation each : program) {
+        names = each.kind == Kind.SYNCFS ? 0 : names + (each.changesName() ? 1 : 0);
+        if (names >= 2 && each.syncsOneFile()) {
+          return program;
+        }
+      }
+    }
+  }
+
+  /** Returns {@code program}, and copies that commit after a step, with or without all data. */
+  static List<List<FileOperation>> withEachCommit(List<FileOperation> program) {
+    List<List<FileOperation>> copies = new ArrayList<>(List.of(program));
+    for (int i = program.size() - 1; program.get(i).kind != Kind.SYNCFS; i--) {
+      for (Kind kind : List.of(Kind.COMMIT, Kind.SYNCFS)) {
+        copies.add(new ArrayList<>(program));
+        copies.getLast().add(i + 1, new FileOperation(kind, ".", ".", 0, 0, 0));
+      }
+    }
+    return copies;
+  }
+
   private static final class Generator {
     private static final List<Integer> LENGTHS = List.of(100, 100, 1000, 4096, 5000, 9000);
     private static final List<String> NAMES = List.of("a", "b", "c");

@@ -39,9 +39,10 @@ final class ModelledProgram implements AutoCloseable {
     switch (operation.kind()) {
       case CREATE -> {
         model.beforeCreate(path);
-        Files.createFile(path);
+        create(path, operation);
       }
-      case TMPFILE -> temporaryFile = Files.createFile(root.resolveSibling("" + operation.value()));
+      case TMPFILE ->
+          temporaryFile = create(root.resolveSibling("" + operation.value()), operation);
       case WRITE -> write(path, operation);
       case DSYNC_WRITE -> {
         write(path, operation);
@@ -86,6 +87,11 @@ final class ModelledProgram implements AutoCloseable {
     }
   }
 
+  /** Creates a file whose mode tells it from all others. */
+  private static Path create(Path path, FileOperation operation) throws IOException {
+    return Files.setAttribute(Files.createFile(path), "unix:mode", 0600 + operation.value() % 64);
+  }
+
   private void write(Path path, FileOperation operation) throws IOException {
     byte[] data = new byte[operation.length()];
     Arrays.fill(data, (byte) operation.value());
@@ -116,6 +122,17 @@ final class ModelledProgram implements AutoCloseable {
       }
     }
     return files;
+  }
+
+  /** Like {@link #files}, but has the number of the operation that created each file. */
+  SortedMap<String, String> names() throws IOException {
+    SortedMap<String, String> names = files();
+    for (String name : List.copyOf(names.keySet())) {
+      if (!name.endsWith("/")) {
+        names.put(name, "" + ((int) Files.getAttribute(root.resolve(name), "unix:mode") & 077));
+      }
+    }
+    return names;
   }
 
   @Override

@@ -19,8 +19,10 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -30,9 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Crashes real file systems after random programs. The crash model must be able to produce every
- * state that they leave, and must name that file system as one on which it can happen. This cannot
- * show that a state is impossible.
+ * Crashes real file systems after random programs, and compares what they leave with the crash
+ * model, in both directions.
  */
 @Tag("scheduled")
 class RealFileSystemsIT {
@@ -45,6 +46,7 @@ class RealFileSystemsIT {
     4099, 6668, 910245, 910815
   };
 
+  private static final int POWER_LOSSES = 60;
   private static final int MAX_ATTEMPTS = 5_000;
   private static final int ATTEMPTS_PER_RESTART = 250;
 
@@ -53,9 +55,85 @@ class RealFileSystemsIT {
 
   private static final int HEX_DIGITS_PER_BLOCK = 2 * DataFile.BLOCK_BYTES;
 
+  /** Finds the differences between the model and a real file system. */
+  private interface Comparison {
+    void addDifferences(RealFileSystem real, Path scratch, List<String> differences)
+        throws IOException;
+  }
+
+  private record RealFileSystem(Writer programs, BufferedReader states) {
+    Map<String, String> crashAfter(List<FileOperation> program) throws IOException {
+      programs.append(text(program)).append('\n').flush();
+      return parse(requireNonNull(states.readLine(), text(program)));
+    }
+  }
+
+  /** The model must also name that file system as one on which the state can happen. */
   @ParameterizedTest
   @EnumSource(names = {"EXT4", "XFS", "BTRFS"})
-  void theModelCanProduceEveryStateThatARealFileSystemLeaves(FileSystemType fileSystem)
+  void theModelCanProduceTheStatesThatARealFileSystemLeaves(FileSystemType type) throws Exception {
+    compare(
+        type,
+        "contents",
+        seeds().length,
+        (real, scratch, missing) -> {
+          for (long seed : seeds()) {
+            List<FileOperation> program = FileOperation.generate(seed);
+            Map<String, String> state = real.crashAfter(program);
+            if (!canProduce(program, state, type, scratch)) {
+              missing.add(
+                  "seed %d: %s%n  leaves %s".formatted(seed, text(program), describe(state)));
+            }
+          }
+        });
+  }
+
+  /** Names depend only on when the journal was last committed, so all moments can be tried. */
+  @ParameterizedTest
+  @EnumSource(names = {"EXT4", "XFS", "BTRFS"})
+  void aRealFileSystemCanLeaveTheNamesThatTheModelProduces(FileSystemType type) throws Exception {
+    compare(
+        type,
+        "modes",
+        PROGRAMS,
+        (real, scratch, impossible) -> {
+          for (long seed = FIRST_SEED; seed < FIRST_SEED + PROGRAMS; seed++) {
+            List<FileOperation> program = FileOperation.generateWithNames(seed);
+            Set<Map<String, String>> states = modelledNames(program, type, scratch);
+            for (List<FileOperation> withCommit : FileOperation.withEachCommit(program)) {
+              if (!states.isEmpty()) {
+                states.remove(real.crashAfter(withCommit));
+              }
+            }
+            if (!states.isEmpty()) {
+              impossible.add(
+                  "seed %d: %s%n  never leaves %s".formatted(seed, text(program), states));
+            }
+          }
+        });
+  }
+
+  private static Set<Map<String, String>> modelledNames(
+      List<FileOperation> program, FileSystemType type, Path scratch) throws IOException {
+    Set<Map<String, String>> states = new HashSet<>();
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < POWER_LOSSES; i++) {
+      CrashRules rules =
+          new CrashRules(
+              DiskModel.valueOf(type.name()),
+              /* reordersWrites= */ true,
+              /* losesSyncedRenames= */ false);
+      try (ModelledProgram modelled = new ModelledProgram(scratch, rules, program)) {
+        modelled.model.losePower(random, /* losesAll= */ i == 0);
+        states.add(modelled.names());
+      }
+    }
+    return states;
+  }
+
+  /** ext4 and XFS must agree with the model. Of the log of btrfs, it has only the main rules. */
+  private static void compare(
+      FileSystemType fileSystem, String listing, int programCount, Comparison comparison)
       throws Exception {
     String type = Ascii.toLowerCase(fileSystem.label());
     assumeTrue(
@@ -66,30 +144,32 @@ class RealFileSystemsIT {
     Path images = Files.createTempDirectory(Path.of("/dev/shm"), "images");
     Path scratch = Files.createTempDirectory(Path.of("/dev/shm"), "model");
     String script =
-        Resources.toString(Resources.getResource(getClass(), "crash_file_system.py"), UTF_8);
+        Resources.toString(
+            Resources.getResource(RealFileSystemsIT.class, "crash_file_system.py"), UTF_8);
     Process real =
-        new ProcessBuilder("unshare", "-m", "python3", "-c", script, type, images.toString())
+        new ProcessBuilder(
+                "unshare", "-m", "python3", "-c", script, type, images.toString(), listing)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    List<String> missing = new ArrayList<>();
+    List<String> differences = new ArrayList<>();
     try (Writer programs = real.outputWriter(UTF_8);
         BufferedReader states = real.inputReader(UTF_8)) {
       assertThat(states.readLine()).isEqualTo("ready");
-      for (long seed : seeds()) {
-        List<FileOperation> program = FileOperation.generate(seed);
-        String text = program.stream().map(FileOperation::toString).collect(joining(";"));
-        programs.append(text).append('\n').flush();
-        Map<String, String> state = parse(requireNonNull(states.readLine(), text));
-        if (!canProduce(program, state, fileSystem, scratch)) {
-          missing.add("seed %d: %s%n  leaves %s".formatted(seed, text, describe(state)));
-        }
-      }
+      comparison.addDifferences(new RealFileSystem(programs, states), scratch, differences);
     } finally {
       real.waitFor();
       FileTree.delete(images);
       FileTree.delete(scratch);
     }
-    assertThat(missing.size()).as("%s:%n%s%n", type, String.join("\n", missing)).isZero();
+    System.out.printf(
+        "%s, %s: %d of %d programs differ%n%s%n",
+        type, listing, differences.size(), programCount, String.join("\n", differences));
+    assertThat(differences)
+        .hasSizeLessThanOrEqualTo(fileSystem == FileSystemType.BTRFS ? programCount / 10 : 0);
+  }
+
+  private static String text(List<FileOperation> program) {
+    return program.stream().map(FileOperation::toString).collect(joining(";"));
   }
 
   private static long[] seeds() {

@@ -1,10 +1,10 @@
 """Performs file operations on a real file system, and prints what a power loss leaves. See RealFileSystemsIT.
 
-Usage, as root: unshare -m python3 crash_file_system.py TYPE DIRECTORY
+Usage, as root: unshare -m python3 crash_file_system.py TYPE DIRECTORY contents|modes
 
 Each line of the input is a sequence of operations, separated by semicolons. It runs on a new loop device with default
 options. A copy of the mounted device lacks what was only in memory, and mounting that copy is the reboot. The answer is
-one line that lists the files as PATH=HEX and the directories as PATH/.
+one line that lists the files as PATH=HEX or PATH=MODE, and the directories as PATH/. A mode identifies a file.
 """
 import ctypes
 import fcntl
@@ -17,7 +17,8 @@ BTRFS_IOC_WAIT_SYNC = 0x40089416
 SYNC_FILE_RANGE_WRITE_AND_WAIT = 7
 
 libc = ctypes.CDLL(None, use_errno=True)
-kind, directory = sys.argv[1:]
+kind, directory, listing = sys.argv[1:]
+os.umask(0)
 os.chdir(directory)
 
 
@@ -33,9 +34,10 @@ class Program:
         self.temporary = None
         self.unrelated = self.open("../unrelated", os.O_RDWR | os.O_CREAT)
 
-    def open(self, name, flags=os.O_RDWR):
+    def open(self, name, flags=os.O_RDWR, mode=0o600):
         path = f"/proc/self/fd/{self.temporary}" if name == "TMPFILE" else "mount/data/" + name
-        self.descriptors.append(os.open(path, os.O_RDONLY if os.path.isdir(path) and flags == os.O_RDWR else flags))
+        flags = os.O_RDONLY if os.path.isdir(path) and flags == os.O_RDWR else flags
+        self.descriptors.append(os.open(path, flags, mode))
         return self.descriptors[-1]
 
     def commit_journal(self):
@@ -49,9 +51,9 @@ class Program:
     def perform(self, operation, name, other, offset, length, value):
         path, other_path, offset, length = "mount/data/" + name, "mount/data/" + other, int(offset), int(length)
         if operation == "CREATE":
-            self.open(name, os.O_RDWR | os.O_CREAT | os.O_EXCL)
+            self.open(name, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o600 + int(value))
         elif operation == "TMPFILE":
-            self.temporary = self.open(".", os.O_RDWR | os.O_TMPFILE)
+            self.temporary = self.open(".", os.O_RDWR | os.O_TMPFILE, 0o600 + int(value))
         elif operation in ("WRITE", "DSYNC_WRITE"):
             flags = os.O_RDWR | (os.O_DSYNC if operation == "DSYNC_WRITE" else 0)
             os.pwrite(self.open(name, flags), bytes([int(value)]) * length, offset)
@@ -88,7 +90,8 @@ def list_files():
             yield os.path.relpath(f"{parent}/{name}", "mount/data") + "/"
         for name in files:
             with open(f"{parent}/{name}", "rb") as file:
-                yield os.path.relpath(file.name, "mount/data") + "=" + file.read().hex()
+                text = file.read().hex() if listing == "contents" else str(os.stat(file.name).st_mode & 0o77)
+                yield os.path.relpath(file.name, "mount/data") + "=" + text
 
 
 def crash_after(operations):

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   private static final int O_DSYNC = 0x1000;
 
   private static final int O_SYNC = 0x101000;
+  private static final int O_ACCMODE = 3;
 
   /**
    * How long a thread sleeps after it has triggered a power failure. The failure takes effect
@@ -97,6 +100,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   private final RandomGenerator crashAfterWriteRandom;
   private final Map<Integer, OpenFile> openFilesByFd = new LinkedHashMap<>();
+
+  /** The files whose sync failed while they were open as a descriptor that is yet to be used. */
+  private final Map<Integer, Long> failedInodesByUnusedFd = new HashMap<>();
 
   /**
    * The number of writes, renames and deletions per kind of file. A kind is a file name with its
@@ -152,6 +158,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     OpenFile file = openFilesByFd.get(fd);
     if (file == null || file.descriptor != descriptor) { // The kernel reuses descriptor numbers.
       file = new OpenFile(descriptor, model());
+      file.hasWritebackError = isWriterOf(fd, failedInodesByUnusedFd.remove(fd));
       openFilesByFd.put(fd, file);
     }
     return file.isDataFile ? file : null;
@@ -160,6 +167,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   /** Forgets the descriptors of a process that has ended. */
   void forgetDescriptors() {
     openFilesByFd.clear();
+    failedInodesByUnusedFd.clear();
   }
 
   /** Returns whether the current thread's file operations are the crash model's, not the node's. */
@@ -269,6 +277,8 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     } else if (creates) {
       beforeCreate(path, real);
     }
+    // The new descriptor may get the number of a closed one.
+    failedInodesByUnusedFd.entrySet().removeIf(each -> !isWriterOf(each.getKey(), each.getValue()));
   }
 
   @Override
@@ -301,7 +311,8 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     if (source != null && target != null) {
       updateModel(() -> model().beforeRename(source, target));
     } else if (source != null || target != null) {
-      updateModel(model()::syncAll); // A move between disks cannot be undone.
+      // Such a move cannot be undone.
+      updateModel(() -> model().keepAll("a file was moved to or from another disk"));
     }
   }
 
@@ -382,6 +393,29 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       } else if (each.isDataFile && each.descriptor.valid()) {
         each.hasWritebackError |= inodes.contains(CrashModel.inode(each.link));
       }
+    }
+    if (isEarlierRelease()) {
+      return;
+    }
+    try (Stream<Path> links = Files.list(PROC.resolve("fd"))) {
+      for (Path link : links.toList()) {
+        int fd = Integer.parseInt(String.valueOf(link.getFileName()));
+        inodes.stream()
+            .filter(inode -> isWriterOf(fd, inode))
+            .forEach(inode -> failedInodesByUnusedFd.put(fd, inode));
+      }
+    }
+  }
+
+  /** Only such descriptors count, because the JDK does not report an open for reading. */
+  private boolean isWriterOf(int fd, @Nullable Long inode) {
+    try {
+      return inode != null
+          && inode == CrashModel.inode(procFdLink(fd))
+          && model().contains(Files.readSymbolicLink(procFdLink(fd)))
+          && (openFlags(fd) & O_ACCMODE) != 0;
+    } catch (IOException unused) {
+      return false; // It has been closed.
     }
   }
 

@@ -90,15 +90,16 @@ class JavaFailpointsIT {
         .endsWith("restarted with 0 bytes", "[exit code 0]");
   }
 
-  /** Writes through one descriptor, and first syncs through another. */
+  /** Writes through one descriptor, first syncs through another, and last through a third. */
   @SimulatedProgram.Failpoints("error during fsync:log")
   static final class Flusher {
     public static void main(String[] arguments) throws IOException {
       String log = arguments[0] + "/log";
       try (var writer = new FileOutputStream(log);
-          var flusher = new FileOutputStream(log)) {
+          var flusher = new FileOutputStream(log);
+          var idle = new FileOutputStream(log)) {
         writer.write(1);
-        for (FileOutputStream each : List.of(flusher, flusher, writer, writer)) {
+        for (FileOutputStream each : List.of(flusher, flusher, writer, writer, idle, idle)) {
           try {
             each.getFD().sync();
             System.out.println("synced");
@@ -114,7 +115,7 @@ class JavaFailpointsIT {
   void eachDescriptorGetsAWritebackErrorOnce() throws Exception {
     var trackingWrites = Map.of(SimulatorFault.POWER_LOSS, Double.MIN_VALUE);
     assertThat(SimulatedProgram.run(Flusher.class, 1, trackingWrites, 1, directory))
-        .startsWith("failed", "synced", "failed", "synced", "[exit code 0]");
+        .startsWith("failed", "synced", "failed", "synced", "failed", "synced", "[exit code 0]");
   }
 
   /** Appends records, of which the fifth is the first to cross a block boundary. */

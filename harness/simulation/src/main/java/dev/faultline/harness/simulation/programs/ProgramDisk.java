@@ -42,7 +42,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
   private final CrashModel model;
   private final RandomGenerator random;
   private final boolean tracksWrites;
-  private final boolean isVersion1;
+  private final CrashRules rules;
   private final Runnable onPowerLoss;
 
   /** Wakes blocked syncs when the injected faults change. */
@@ -53,8 +53,10 @@ public abstract class ProgramDisk implements CallSites.Disk {
   private DiskState faults = DiskState.HEALTHY;
   private int writesSinceSync;
   private boolean hasReturnedError;
+  private boolean isStarting = true;
   private @Nullable DiskTracer tracer;
   private Consumer<List<DiskLoss>> lossListener = losses -> {};
+  private Consumer<String> limitListener = limit -> {};
 
   /** What the next power loss leaves; null for a random state. */
   private @Nullable CrashState nextState;
@@ -84,7 +86,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
       Runnable onPowerLoss)
       throws IOException {
     this.model = new CrashModel(directory, rules, opener);
-    this.isVersion1 = rules.isVersion1();
+    this.rules = rules;
     this.layout = new DiskLayout(model.directory(), List.of(), UnaryOperator.identity());
     this.random = random;
     this.faultRates = faultRates;
@@ -98,6 +100,9 @@ public abstract class ProgramDisk implements CallSites.Disk {
    */
   public final void attach(String node, SimulationContext context, LongSupplier now) {
     lossListener = losses -> context.events().diskLost(node, losses);
+    if (!rules.isEarlierRelease()) {
+      limitListener = limit -> context.events().writesKept(node, limit);
+    }
     brokenSync = context.disks().brokenSync();
     brokenSync.ifPresent(
         sync -> context.events().featureIgnored("syncs, for --break-sync " + sync));
@@ -151,9 +156,38 @@ public abstract class ProgramDisk implements CallSites.Disk {
    */
   public final void setFaultRates(SimulatorFaultRates rates) throws IOException {
     faultRates = rates;
-    if (rates.rate(SimulatorFault.UNSYNCED_STARTUP) == 0) {
+    isStarting = false;
+    model.setWriter(null);
+    if (!rules.losesFirstStart() && rates.rate(SimulatorFault.UNSYNCED_STARTUP) == 0) {
       model.syncAll();
     }
+  }
+
+  /** Notes the process that makes the next call, until the workload begins. */
+  public final void setCaller(Object process) {
+    if (isStarting && rules.losesFirstStart()) {
+      model.setWriter(process);
+    }
+  }
+
+  /**
+   * Makes the changes of a process durable if it has only set up the node: before the workload, it
+   * has exited or started another program. So do initdb, and a script that writes a configuration
+   * file. On a real machine, such steps are over long before a power loss.
+   */
+  public final void endSetUpStep(Object process) {
+    try {
+      if (isStarting) {
+        model.syncChangesOf(process);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns whether the run replays one that an earlier release has stored. */
+  protected final boolean isEarlierRelease() {
+    return rules.isEarlierRelease();
   }
 
   // Planned faults.
@@ -230,7 +264,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
 
   /** Returns whether calls on files without a name have call sites. Earlier releases had none. */
   public final boolean hasSitesOfDeletedFiles() {
-    return !isVersion1;
+    return !rules.isVersion1();
   }
 
   // Mutations.
@@ -404,6 +438,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
     DiskTracer.PowerLoss loss =
         () -> state == null ? model.losePower(random, losesAll) : model.losePower(random, state);
     List<DiskLoss> losses = tracer == null ? loss.apply() : tracer.losePower(loss);
+    model.takeKeptWrites().forEach(limitListener);
     if (!losses.isEmpty()) {
       lossListener.accept(losses);
     }

@@ -187,6 +187,9 @@ public final class LinuxProcess {
     fds.exec();
     node.realFds().forget(this);
     directoryListings.clear();
+    for (LinuxProcess each = this; each != null; each = each.parent()) {
+      node.disk().endSetUpStep(each);
+    }
   }
 
   /** Returns the parent, or null if it has exited or this is the main process. */
@@ -452,7 +455,7 @@ public final class LinuxProcess {
     this.waitStatus = waitStatus;
     breakpoints = null;
     fds.closeAll();
-
+    node.disk().endSetUpStep(this);
     node.disk().semaphores().values().forEach(set -> set.undo(pid));
     pidFds.forEach(PidFd::onExit);
   }

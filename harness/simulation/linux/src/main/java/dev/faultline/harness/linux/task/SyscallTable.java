@@ -167,6 +167,7 @@ public final class SyscallTable {
       call.process().reportUnsupported("system call number " + call.callNumber());
       return -Errno.ENOSYS;
     }
+    call.process().node().disk().setCaller(call.process());
     try {
       boolean isEmulated =
           FD_CALLS.contains(call.syscall())
