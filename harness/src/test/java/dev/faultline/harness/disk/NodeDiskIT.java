@@ -3,6 +3,7 @@ package dev.faultline.harness.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -279,6 +281,30 @@ class NodeDiskIT {
       lostFiles += Files.exists(disk.dataDirectory().resolve("unsynced" + round)) ? 0 : 1;
     }
     assertThat(lostFiles).isGreaterThan(rounds * 3 / 4);
+  }
+
+  @Test
+  void aSyncfsIsReportedIfItKeepsUnsyncedData() throws IOException, InterruptedException {
+    List<String> reasons = new ArrayList<>();
+    disk.setListeners(losses -> {}, reasons::add);
+    write("log", "text", 0, false);
+    new ProcessBuilder("sync", "-f", disk.dataDirectory().toString()).start().waitFor();
+    losePower();
+
+    assertThat(read("log")).isEqualTo("text");
+    assertThat(reasons).singleElement().asString().contains("syncfs");
+  }
+
+  @Test
+  void aWriteWithDsyncSyncsOnlyItsOwnBlocks() throws IOException {
+    write("pages", "a".repeat(8192), 0, true);
+    write("pages", "b", 0, false);
+    try (FileChannel file = FileChannel.open(disk.dataDirectory().resolve("pages"), WRITE, DSYNC)) {
+      file.write(ByteBuffer.wrap("c".getBytes(UTF_8)), 8191);
+    }
+    losePower();
+
+    assertThat(read("pages")).isEqualTo("a".repeat(8191) + "c");
   }
 
   @Test

@@ -34,7 +34,8 @@ public final class ClusterDisks implements Closeable {
                 ledger,
                 new Seed(layout.linkSeed()).fork("disk/" + node).random())
             : NodeDisk.plainDirectory(layout.dataDirectory().resolve(node));
-    disk.setLossListener(losses -> events.diskLost(node, losses));
+    disk.setListeners(
+        losses -> events.diskLost(node, losses), reason -> events.writesKept(node, reason));
     disks.add(disk);
     return disk;
   }

@@ -70,6 +70,9 @@ public final class DiskAgent {
   /** Prefix of the lines before a response that each have one {@linkplain #decodeLoss loss}. */
   public static final String LOSS_PREFIX = "lost: ";
 
+  /** Prefix of the lines before a response that say why a power loss has kept unsynced data. */
+  public static final String KEPT_PREFIX = "kept: ";
+
   private final NodeDisk disk;
   private final BooleanSupplier isNodeRunning;
 
@@ -123,7 +126,9 @@ public final class DiskAgent {
       System.out.println(ERROR_PREFIX + e.getMessage());
       return;
     }
-    disk.setLossListener(losses -> losses.forEach(loss -> System.out.println(encodeLoss(loss))));
+    disk.setListeners(
+        losses -> losses.forEach(loss -> System.out.println(encodeLoss(loss))),
+        reason -> System.out.println(KEPT_PREFIX + reason));
     try {
       new DiskAgent(disk, () -> Files.exists(Path.of(arguments[1]))).serveStandardInput();
     } finally {

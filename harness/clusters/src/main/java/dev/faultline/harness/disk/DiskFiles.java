@@ -1,5 +1,6 @@
 package dev.faultline.harness.disk;
 
+import com.google.common.collect.Range;
 import com.sun.jna.LastErrorException;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.crash.CrashModel;
@@ -142,7 +143,7 @@ final class DiskFiles {
 
   /** Makes all changes durable, as syncfs(2) does. */
   synchronized void syncAll() throws IOException {
-    model.syncAll();
+    model.keepAll("the node or its host called sync or syncfs, or the kernel wrote back all pages");
   }
 
   /** Returns the backing directory, to which injected faults do not apply. */
@@ -360,8 +361,17 @@ final class DiskFiles {
     }
   }
 
-  void sync(DiskFile file, boolean isDataOnly) throws IOException {
-    CrashModel.Sync sync = crashModelOf(file).beginSync(file.path(), file.inode, isDataOnly);
+  /** Syncs a file, or only {@code range} of it unless that is null. */
+  void sync(DiskFile file, @Nullable Range<Long> range, boolean isDataOnly) throws IOException {
+    CrashModel.Sync sync =
+        range == null
+            ? crashModelOf(file).beginSync(file.path(), file.inode, isDataOnly)
+            : model.beginRangeSync(
+                file.path(),
+                file.inode,
+                range.lowerEndpoint(),
+                range.upperEndpoint() - range.lowerEndpoint(),
+                isDataOnly);
     if (state.failing()) {
       // Only the caller gets the error, so the data must stay dirty for any other descriptor.
       if (!file.hasMultipleOpenHandles()) {
@@ -405,6 +415,11 @@ final class DiskFiles {
     probeModel.losePower(random, /* losesAll= */ true);
     evictStaleEntries(fileByNodeId(ROOT_ID));
     return losses;
+  }
+
+  /** See {@link CrashModel#takeKeptWrites}. */
+  synchronized List<String> takeKeptWrites() {
+    return model.takeKeptWrites();
   }
 
   /**

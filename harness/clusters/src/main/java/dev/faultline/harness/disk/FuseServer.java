@@ -1,5 +1,6 @@
 package dev.faultline.harness.disk;
 
+import com.google.common.collect.Range;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Memory;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the kernel's FUSE requests for a node's disk. Messages are laid out as in {@code
@@ -76,6 +78,7 @@ final class FuseServer implements Runnable {
   private static final int UNIQUE_OFFSET = 8;
   private static final int NODE_ID_OFFSET = 16;
   private static final int UID_OFFSET = 24;
+  private static final int PID_OFFSET = 32;
   private static final int BODY_OFFSET = 40;
 
   private static final DiskFiles.Attributes CANARY_ATTRIBUTES =
@@ -92,6 +95,20 @@ final class FuseServer implements Runnable {
   private static final int FATTR_MTIME = 1 << 5;
   private static final int FALLOC_FL_KEEP_SIZE = 1;
   private static final int FALLOC_FL_PUNCH_HOLE = 2;
+
+  private static final int O_DSYNC = 0x1000;
+
+  /** A thread, which is 0 if it is in another PID namespace, and the file that it uses. */
+  private record Writer(int thread, long nodeId) {
+    static Writer of(ByteBuffer request) {
+      return new Writer(request.getInt(PID_OFFSET), request.getLong(NODE_ID_OFFSET));
+    }
+  }
+
+  /**
+   * What each write with O_DSYNC has covered. The kernel follows it with an FSYNC without a range.
+   */
+  private final Map<Writer, Range<Long>> synchronousWrites = new HashMap<>();
 
   private final FuseMount mount;
   private final DiskFiles files;
@@ -122,6 +139,7 @@ final class FuseServer implements Runnable {
               syncAndReplyAfterDelay(
                   in.getLong(NODE_ID_OFFSET),
                   in.getLong(UNIQUE_OFFSET),
+                  synchronousWrites.remove(Writer.of(in)),
                   (in.getInt(FSYNC_FLAGS_OFFSET) & FSYNC_FDATASYNC) != 0);
           default -> {
             int error = perform(() -> dispatch(in, out));
@@ -138,11 +156,12 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private void syncAndReplyAfterDelay(long nodeId, long requestId, boolean isDataOnly) {
+  private void syncAndReplyAfterDelay(
+      long nodeId, long requestId, @Nullable Range<Long> range, boolean isDataOnly) {
     Duration delay = files.state().syncDelay();
     Runnable sync =
         () -> {
-          int error = perform(() -> files.sync(files.fileByNodeId(nodeId), isDataOnly));
+          int error = perform(() -> files.sync(files.fileByNodeId(nodeId), range, isDataOnly));
           try (Memory reply = new Memory(OUT_HEADER_BYTES)) {
             sendReply(reply, OUT_HEADER_BYTES, error, requestId);
           }
@@ -238,7 +257,12 @@ final class FuseServer implements Runnable {
       }
       case WRITE -> {
         int length = in.getInt(BODY_OFFSET + 16);
-        files.write(file, in.position(BODY_OFFSET + 40), in.getLong(BODY_OFFSET + 8));
+        long position = in.getLong(BODY_OFFSET + 8);
+        files.write(file, in.position(BODY_OFFSET + 40), position);
+        if ((in.getInt(BODY_OFFSET + 32) & O_DSYNC) != 0 && Writer.of(in).thread() != 0) {
+          synchronousWrites.merge(
+              Writer.of(in), Range.closed(position, position + length), Range::span);
+        }
         out.putInt(length).putInt(0);
       }
       case FALLOCATE -> {
@@ -285,10 +309,7 @@ final class FuseServer implements Runnable {
     switch (in.getInt(OPCODE_OFFSET)) {
       case GETATTR -> putAttributes(in, out.putLong(0).putLong(0), nodeId, CANARY_ATTRIBUTES, 1);
       case OPEN -> out.putLong(0).putLong(0);
-      case READ -> {
-        syncs.onPageFault();
-        out.put(new byte[BLOCK_BYTES]);
-      }
+      case READ -> out.put(new byte[BLOCK_BYTES]);
       case WRITE -> {
         syncs.onWriteback(nodeId);
         out.putInt(in.getInt(BODY_OFFSET + 16)).putInt(0);

@@ -44,6 +44,7 @@ public final class NodeDisk {
   private final @Nullable DiskFiles files;
   private final @Nullable SyncDetector syncs;
   private Consumer<List<DiskLoss>> lossListener = losses -> {};
+  private Consumer<String> keptListener = reason -> {};
 
   private NodeDisk(Path nodePath, @Nullable DiskFiles files, @Nullable SyncDetector syncs) {
     this.nodePath = nodePath;
@@ -105,9 +106,10 @@ public final class NodeDisk {
     return nodePath;
   }
 
-  /** Sets the listener that is told what each power loss has lost. */
-  void setLossListener(Consumer<List<DiskLoss>> listener) {
-    lossListener = listener;
+  /** Sets the listeners that are told what each power loss has lost, and why it has kept more. */
+  void setListeners(Consumer<List<DiskLoss>> lost, Consumer<String> kept) {
+    lossListener = lost;
+    keptListener = kept;
   }
 
   public boolean supportsFaults() {
@@ -137,6 +139,7 @@ public final class NodeDisk {
     if (files != null && syncs != null && files.state().losesUnsyncedWrites()) {
       syncs.applyPendingSync();
       List<DiskLoss> losses = files.losePower();
+      files.takeKeptWrites().forEach(keptListener);
       if (!losses.isEmpty()) {
         lossListener.accept(losses);
       }

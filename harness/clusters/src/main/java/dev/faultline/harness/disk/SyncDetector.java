@@ -1,10 +1,12 @@
 package dev.faultline.harness.disk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Until the page is dirty again, another sync would go unnoticed, so changes in that time count
  * as durable too. The kernel also writes back files that have been dirty for 30 s. To prevent that,
- * the canary is replaced every few seconds. Any other writeback that the {@link WritebackTimer}
- * does not explain is taken for a sync, which can hide a lost write, but never causes one.
+ * the canary is replaced every few seconds. Any other writeback looks like a sync, and is taken for
+ * one. That can hide a lost write, but never causes one.
  *
  * <p>The monitor of the {@link DiskFiles} guards the mutable state.
  */
@@ -40,15 +42,10 @@ final class SyncDetector {
   private final DiskFiles files;
   private final Path mountPoint;
   private final long startNanos = System.nanoTime();
-  private final WritebackTimer timer = new WritebackTimer(WritebackTimer.kernelInterval());
   private volatile @Nullable Process dirtier;
   private long generation;
   private long writebacks;
   private boolean isDirty;
-
-  /** Whether the canary is clean because of a sync, which another one may follow. */
-  private boolean isSyncing;
-
   private boolean isClosed;
   private @Nullable IOException failure;
 
@@ -70,8 +67,20 @@ final class SyncDetector {
 
   /** Dirties the first canary, and keeps doing so in the background. The mount must be served. */
   void start() throws IOException {
+    allowDirtyPages();
     dirtyCanary();
     Thread.ofPlatform().daemon().name("canary-" + mountPoint.getFileName()).start(this::keepDirty);
+  }
+
+  /** Linux 6.1 allows an idle FUSE mount no dirty pages, and writes them back every 5 s. */
+  private void allowDirtyPages() {
+    try {
+      long device = (long) Files.getAttribute(mountPoint, "unix:dev");
+      long minor = (device & 0xff) | (device >> 12 & 0xffffff00L); // See makedev(3).
+      Files.writeString(Path.of("/sys/class/bdi/0:" + minor, "min_ratio"), "1", WRITE);
+    } catch (IOException unused) {
+      // Only root may. The run then reports what such a writeback has kept.
+    }
   }
 
   private void keepDirty() {
@@ -82,6 +91,7 @@ final class SyncDetector {
     } catch (IOException | InterruptedException e) {
       synchronized (files) {
         failure = new IOException("syncs of " + mountPoint + " cannot be detected: " + e, e);
+        files.notifyAll();
       }
     }
   }
@@ -115,11 +125,11 @@ final class SyncDetector {
     }
     synchronized (files) {
       generation = next;
-      if (isSyncing && !isClosed) {
+      if (!isDirty && !isClosed) {
         files.syncAll();
       }
       isDirty = writebacks == writebacksBefore;
-      isSyncing &= !isDirty;
+      files.notifyAll();
     }
   }
 
@@ -159,41 +169,36 @@ final class SyncDetector {
     }
   }
 
-  /**
-   * Handles the read that precedes the first write to a canary. The caller must hold the monitor.
-   */
-  void onPageFault() {
-    timer.start(System.nanoTime());
-  }
-
   /** Handles the writeback of a canary. The caller must hold the monitor. */
   void onWriteback(long nodeId) throws IOException {
     // A sync that began before the current canary was dirty writes back only the previous one.
     if (nodeId - FIRST_NODE_ID < generation - 1 || isClosed) {
       return;
     }
-    // One writeback can cover both.
-    if (isDirty) {
-      isSyncing = timer.isSync(System.nanoTime());
-    }
     writebacks++;
     isDirty = false;
     files.notifyAll();
-    if (isSyncing) {
-      files.syncAll();
-    }
+    files.syncAll();
   }
 
-  /** Makes everything durable that a sync may have covered. Must precede a power loss. */
+  /**
+   * Waits until the canary is dirty, and so until everything is durable that a sync may have
+   * covered. Must precede a power loss.
+   */
   void applyPendingSync() throws IOException {
     // Requests are served in order, so this one waits for any writeback that is still queued.
     var unused = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
     synchronized (files) {
+      while (!isDirty && !isClosed && failure == null) {
+        try {
+          files.wait();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException();
+        }
+      }
       if (failure != null) {
         throw failure;
-      }
-      if (isSyncing) {
-        files.syncAll();
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.ssh;
 
 import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.disk.DiskAgent.Request;
 import dev.faultline.nemeses.DiskState;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Injects disk faults on a host through a {@link DiskAgent} that runs there. Safe for use by
@@ -19,7 +19,8 @@ final class HostDisk {
 
   private final SshHost host;
   private final List<String> agentCommand;
-  private final Consumer<List<DiskLoss>> lossListener;
+  private final String node;
+  private final ClusterEvents events;
   private Process agent;
   private DiskState state = DiskState.HEALTHY;
 
@@ -29,9 +30,10 @@ final class HostDisk {
    * @param agentCommand starts the agent on the host
    * @throws IOException with a message for the user if the disk cannot be mounted
    */
-  HostDisk(SshHost host, List<String> agentCommand, Consumer<List<DiskLoss>> lossListener)
+  HostDisk(SshHost host, List<String> agentCommand, String node, ClusterEvents events)
       throws IOException {
-    this.lossListener = lossListener;
+    this.node = node;
+    this.events = events;
     this.host = host;
     this.agentCommand = agentCommand;
     this.agent = startAgent();
@@ -111,9 +113,13 @@ final class HostDisk {
         losses.add(DiskAgent.decodeLoss(line));
         continue;
       }
+      if (line.startsWith(DiskAgent.KEPT_PREFIX)) {
+        events.writesKept(node, line.substring(DiskAgent.KEPT_PREFIX.length()));
+        continue;
+      }
       if (line.startsWith(DiskAgent.SUCCESS_PREFIX)) {
         if (!losses.isEmpty()) {
-          lossListener.accept(losses);
+          events.diskLost(node, losses);
         }
         return line.substring(DiskAgent.SUCCESS_PREFIX.length());
       }

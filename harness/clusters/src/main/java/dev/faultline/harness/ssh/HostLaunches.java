@@ -139,7 +139,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
             host.directory() + "/session",
             Long.toString(new Seed(layout.linkSeed()).fork("disk/" + node).random().nextLong()));
     try {
-      return new HostDisk(host, command, losses -> events.diskLost(node, losses));
+      return new HostDisk(host, command, node, events);
     } catch (IOException e) {
       throw new EnvironmentException(
           String.valueOf(e.getMessage()),
