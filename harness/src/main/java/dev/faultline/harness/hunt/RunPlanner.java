@@ -78,8 +78,8 @@ final class RunPlanner {
     this.shard = shard;
     this.guidance = guidance;
     this.runsPrograms = runsPrograms;
-    this.lastPosition = runsUpTo(lastNumber, shard);
-    this.finishedPosition = runsUpTo(lastFinished, shard);
+    this.lastPosition = shard.runsUpTo(lastNumber);
+    this.finishedPosition = shard.runsUpTo(lastFinished);
     this.plannedPosition = finishedPosition;
     this.scheduler = new RecipeScheduler(guidance.weights());
     this.crashPoints =
@@ -112,10 +112,6 @@ final class RunPlanner {
     return share < guidance.weights().of(CrashPointSearch.PART)
         ? crashPoints.aim(position, runSeed, draws("crash-point-retries", runSeed))
         : Optional.empty();
-  }
-
-  private static long runsUpTo(long number, Shard shard) {
-    return Math.floorDiv(number - shard.number(), shard.shardCount()) + 1;
   }
 
   /** Returns the next run; empty if there is none, or an earlier one must finish first. */
