@@ -59,7 +59,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:Every run passed, or had only accepted findings.",
       "1:A finding is not accepted, or has become worse.",
-      "2:A run stayed inconclusive, a configuration never ran, or a shard is missing.",
+      "2:A run stayed inconclusive, a configuration never ran or no longer runs, or a shard is missing.",
       "4:A run could not be started.",
       "130:Interrupted.",
       "254:Invalid option or input.",
