@@ -16,7 +16,7 @@ public final class LogLimit {
   static final int MAX_BYTES = 256 << 20;
 
   /** How much remains of its beginning, and of its end. */
-  static final int KEPT_BYTES = 16 << 20;
+  static final int KEPT_BYTES = 4 << 20;
 
   private static final byte[] NOTE =
       "\n[faultline: this log was too long, and was cut here]\n".getBytes(StandardCharsets.UTF_8);
@@ -27,7 +27,9 @@ public final class LogLimit {
   public static void apply(Path logDirectory) throws IOException {
     for (Path node : LogFiles.list(logDirectory, "*")) {
       for (Path log : LogFiles.list(node, "*.log")) {
-        if (Files.size(log) > MAX_BYTES) {
+        long size = Files.size(log);
+        // A log that is incomplete anyway stays small, so that it is quick to check and to mask.
+        if (size > MAX_BYTES || (size > 4 * KEPT_BYTES && droppedBytes(log) > 0)) {
           cut(log);
         }
       }

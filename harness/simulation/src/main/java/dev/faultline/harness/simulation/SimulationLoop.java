@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.StuckRunException;
 import dev.faultline.harness.loop.VirtualScheduler;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -130,6 +131,11 @@ public class SimulationLoop implements Runnable {
     return "the harness";
   }
 
+  /** Returns the stack of the code that {@code runner} is executing. */
+  protected StackTraceElement[] stackOf(Thread runner) {
+    return runner.getStackTrace();
+  }
+
   /** Returns the frame of a stack trace at which the user should look for the cause of a hang. */
   protected String describeLocation(StackTraceElement[] trace) {
     for (StackTraceElement frame : trace) {
@@ -196,7 +202,9 @@ public class SimulationLoop implements Runnable {
   private StuckRunException abandon(String reason) {
     hasAbandonedTask = true;
     StuckRunException stuck = new StuckRunException(reason);
-    scheduler.abandonThread(currentTask().runner());
+    Thread runner = currentTask().runner();
+    stuck.addStack("running: " + describeRunning(), List.of(stackOf(runner)));
+    scheduler.abandonThread(runner);
     return stuck;
   }
 
@@ -220,7 +228,7 @@ public class SimulationLoop implements Runnable {
     if (state == HangDetector.State.PROGRESSING) {
       return;
     }
-    StackTraceElement[] trace = task.runner().getStackTrace();
+    StackTraceElement[] trace = stackOf(task.runner());
     Runnable replacement =
         hungTaskHandler
             .apply(trace)

@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -84,6 +85,11 @@ final class CarrierLoop extends ProgramLoop {
   @Override
   protected String describeRunning() {
     return JavaThreadScheduler.describeRunningThread();
+  }
+
+  @Override
+  protected StackTraceElement[] stackOf(Thread carrier) {
+    return Objects.requireNonNullElse(JavaThreadScheduler.runningThread(), carrier).getStackTrace();
   }
 
   @Override

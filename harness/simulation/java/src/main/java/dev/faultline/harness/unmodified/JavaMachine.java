@@ -5,6 +5,7 @@ import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
@@ -34,6 +35,7 @@ final class JavaMachine implements NodeMachine {
   private @Nullable JavaProcess process;
   private @Nullable String unsupportedFeature;
   private @Nullable CallSites sites;
+  private BusyNodeBackoff backoff = new BusyNodeBackoff(unused -> {});
 
   /**
    * Creates a machine without starting its program.
@@ -90,6 +92,8 @@ final class JavaMachine implements NodeMachine {
     if (sites != null) {
       started.reportCallsTo(sites, new StackCache(command.applicationClasses()));
     }
+    started.backoff().follow(backoff);
+    backoff = started.backoff();
     process = started;
     disk.onProgramStart();
     JavaCommand installed = command;

@@ -665,6 +665,13 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
         : "the harness";
   }
 
+  /** Returns the virtual thread that is running, or null. May be called from any thread. */
+  static @Nullable Thread runningThread() {
+    SimulatedThread thread =
+        Hooks.world instanceof JavaThreadScheduler current ? current.running : null;
+    return thread == null ? null : thread.virtual;
+  }
+
   private SimulatedThread running() {
     return Objects.requireNonNull(running, "no simulated thread runs");
   }

@@ -24,6 +24,7 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Host;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.programs.ContainerCommand;
 import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
@@ -74,6 +75,7 @@ final class LinuxMachine implements NodeMachine {
   private @Nullable LinuxNode node;
   private @Nullable String unsupportedFeature;
   private @Nullable CallSites sites;
+  private BusyNodeBackoff backoff = new BusyNodeBackoff(_ -> {});
 
   /**
    * Creates a machine whose program has not started.
@@ -192,6 +194,8 @@ final class LinuxMachine implements NodeMachine {
             setup.log(),
             status -> context.scheduler().post(() -> reportExit(incarnation, status)));
     started.refusals().addKnownProbes(knownProbes);
+    started.backoff().follow(backoff);
+    backoff = started.backoff();
     started.reportCallsTo(sites);
     if (sites != null && mayNeedBreakpoints()) {
       started.instrument(new Instrumentation(sites, stalls, context.watch()));

@@ -26,12 +26,15 @@ public final class BusyNodeBackoff {
   private static final long FREE_WORK = 1_000_000;
   private static final long WORK_PER_DOUBLING = 50_000;
   private static final int MAX_DOUBLINGS = 11;
+  private static final long MAX_WORK = FREE_WORK + MAX_DOUBLINGS * WORK_PER_DOUBLING;
   private static final long FIRST_NANOS_PER_WORK = 250;
   private static final long MAX_DELAY_NANOS = Duration.ofMillis(50).toNanos();
   private static final long WORK_PER_NETWORK_READ = 500;
+  private static final int WEIGHT_AFTER_LOOP = 8;
   private static final long MIN_IDLE_NANOS = 100_000;
 
   private final Consumer<String> log;
+  private int weight = 1;
   private long work;
   private long idleSinceNanos = Long.MAX_VALUE;
   private long delayedUntilNanos;
@@ -44,13 +47,18 @@ public final class BusyNodeBackoff {
     this.log = log;
   }
 
+  /** Shrinks the allowance if the previous incarnation ended in a loop, since this one may too. */
+  public void follow(BusyNodeBackoff previous) {
+    weight = previous.work > FREE_WORK + WORK_PER_DOUBLING ? WEIGHT_AFTER_LOOP : previous.weight;
+  }
+
   /** Counts the work of a thread, and returns how long it must sleep afterwards, or 0. */
   public long charge(long units, long nowNanos) {
     if (nowNanos - idleSinceNanos >= MIN_IDLE_NANOS) {
       work = 0;
     }
     idleSinceNanos = Long.MAX_VALUE;
-    work = Math.min(work + units, FREE_WORK + MAX_DOUBLINGS * WORK_PER_DOUBLING);
+    work = Math.min(work + units * weight, MAX_WORK);
     if (work <= FREE_WORK) {
       return 0;
     }
@@ -78,6 +86,6 @@ public final class BusyNodeBackoff {
 
   /** Notes that the node has read data from the network. */
   public void onNetworkRead() {
-    work = Math.max(0, work - WORK_PER_NETWORK_READ);
+    work = Math.max(0, work - WORK_PER_NETWORK_READ * weight);
   }
 }

@@ -168,7 +168,7 @@ public final class LinuxNode implements DescriptorOwner {
     return instrumentation;
   }
 
-  BusyNodeBackoff backoff() {
+  public BusyNodeBackoff backoff() {
     return backoff;
   }
 
