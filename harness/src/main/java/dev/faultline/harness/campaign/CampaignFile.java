@@ -345,7 +345,7 @@ public record CampaignFile(
             .map(text -> Optional.of(parse(text, Seed::parse)))
             .toList();
       }
-      if (value instanceof YamlNode.Text(String unused2, String text)
+      if (value instanceof YamlNode.Text(var unused2, String text, var unused3)
           && text.matches("\\d{1,6}")
           && Integer.parseInt(text) >= 1
           && Integer.parseInt(text) <= MAX_SEEDS) {

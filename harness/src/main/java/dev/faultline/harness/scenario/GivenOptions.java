@@ -253,7 +253,8 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     List<String> parts = new ArrayList<>();
     for (YamlNode each :
         value instanceof YamlNode.Items(String unused, var items) ? items : List.of(value)) {
-      if (!(each instanceof YamlNode.Text(String unused2, String text))) {
+      // The source is used, because options are stored with their references to secrets.
+      if (!(each instanceof YamlNode.Text(var unused2, var unused3, String text))) {
         throw new UserError(
             each.location(), "'" + key.word() + "' must be a value or a list of values");
       }

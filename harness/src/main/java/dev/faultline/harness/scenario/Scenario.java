@@ -2,6 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.compose.ComposeFile;
@@ -357,8 +358,12 @@ public record Scenario(
     return get(ClusterSettings.ARGUMENTS);
   }
 
-  /** Throws a {@link UserError} if a secret that the options refer to is not available. */
+  /**
+   * Throws a {@link UserError} if a secret that the options or the system refer to is not
+   * available.
+   */
   public void requireSecrets() {
+    system.settings().flatMap(YamlNode::scalars).forEach(SecretReferences::require);
     List<String> texts = new ArrayList<>(storedArguments());
     get(ChaosSettings.CHAOS_COMMAND).ifPresent(texts::add);
     texts.addAll(pluginOptions.texts().values());

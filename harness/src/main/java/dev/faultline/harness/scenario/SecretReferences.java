@@ -1,7 +1,9 @@
 package dev.faultline.harness.scenario;
 
 import com.google.common.collect.Maps;
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.results.text.SecretMask;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +92,7 @@ public final class SecretReferences {
       int start = word.matches("(?s)[\\w.-]+=[^=].*") ? word.indexOf('=') + 1 : 0;
       boolean isFlag = word.startsWith("-");
       replaced.add(
-          !isFlag && Credentials.isSecret(flag, word)
+          !isFlag && (start == 0 || Credentials.isSecret(flag, word))
               ? replace(flag, word, replacement)
               : word.substring(0, start)
                   + replace(
@@ -105,7 +108,7 @@ public final class SecretReferences {
     if (Credentials.isSecret(name, value) && !hasReference(value)) {
       return replacement.apply(name, value);
     }
-    String replaced = Credentials.replaceEmbedded(value, replacement);
+    String replaced = Credentials.replaceEmbedded(name, value, replacement);
     for (Map.Entry<String, String> host : HOST_SECRETS.entrySet()) {
       replaced = replaced.replace(host.getValue(), "{env:" + host.getKey() + "}");
     }
@@ -167,6 +170,28 @@ public final class SecretReferences {
           String value = Matcher.quoteReplacement(expand(reference.group()));
           return reference.group(1).startsWith(PREFIX) ? value : "\\${$1}";
         });
+  }
+
+  /** Masks the values that a setting of a system file refers to. */
+  static void declare(YamlNode.Text setting) {
+    var unused = expand(referencesIn(setting));
+  }
+
+  private static List<String> referencesIn(YamlNode.Text setting) {
+    return EnvironmentReferences.REFERENCE
+        .matcher(setting.source())
+        .results()
+        .map(MatchResult::group)
+        .toList();
+  }
+
+  /** Throws a {@link UserError} if a variable that {@code setting} refers to has no value. */
+  static void require(YamlNode.Text setting) {
+    for (String reference : referencesIn(setting)) {
+      if (expand(reference).equals(reference)) {
+        throw setting.error(reference + " has no value; set that variable in the environment");
+      }
+    }
   }
 
   /** Throws a {@link UserError} that names the variables which {@code texts} lack, if any. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The resolved value of {@code --system}: where the definition of the system under test comes from.
@@ -34,6 +35,15 @@ public sealed interface SystemChoice {
   /** Returns the roles that a system file declares; empty for any other system. */
   default Optional<RoleLayout> roles() {
     return Optional.empty();
+  }
+
+  /** Returns the settings in the user's files, apart from those of Compose itself. */
+  default Stream<YamlNode> settings() {
+    return switch (this) {
+      case DefinitionFile(SystemFile file) -> file.contents();
+      case Composed(ComposeFile compose) -> Stream.of(compose.settings());
+      default -> Stream.empty();
+    };
   }
 
   /** Returns whether the system's file declares roles or services. */

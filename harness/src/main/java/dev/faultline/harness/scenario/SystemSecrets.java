@@ -68,10 +68,8 @@ final class SystemSecrets {
               ProgramFiles.find(source, Credentials::mayBeIn).forEach(credentials::addFile);
             });
       }
-      secrets.addSettings("", compose.settings(), mask);
-    } else {
-      secrets.addSettings("", content, mask);
     }
+    system.settings().forEach(settings -> secrets.addSettings("", settings, mask));
   }
 
   /** Adds the credentials in the files that {@code arguments} name. */
@@ -85,14 +83,15 @@ final class SystemSecrets {
         if (key.equals("name")) {
           mask.exempt(text.value());
         }
-        addVariable(key, text.value());
+        SecretReferences.declare(text);
+        addVariable(key, text.source());
         addNamedFiles(text.value());
       }
       case YamlNode.Items list -> {
         list.items().forEach(item -> addSettings("", item, mask));
         credentials.addEmbedded(
             list.items().stream()
-                .map(item -> item instanceof YamlNode.Text text ? text.value() : "")
+                .map(item -> item instanceof YamlNode.Text text ? text.source() : "")
                 .collect(Collectors.joining(" ")));
       }
       case YamlNode.Mapping mapping ->
@@ -108,7 +107,9 @@ final class SystemSecrets {
   }
 
   private void addVariable(String name, String value) {
-    if (NAMING_SETTING.matcher(name + "=" + value).find() && !value.contains("=")) {
+    if (NAMING_SETTING.matcher(name + "=" + value).find()
+        && !value.contains("=")
+        && Credentials.replaceEmbedded(name, value, (unused, secret) -> "").equals(value)) {
       credentials.mask().exempt(value);
     }
     credentials.addVariable(name, value);

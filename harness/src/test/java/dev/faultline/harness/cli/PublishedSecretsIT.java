@@ -39,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -255,6 +257,45 @@ class PublishedSecretsIT {
     searchFiles(directory.resolve("out"));
 
     assertThat(directory.resolve("out/latest/chaos.txt")).hasContent("--token={secret} {secret}");
+    assertThat(leaks).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"declared.yaml", "roles.yaml"})
+  void aSystemFileDeclaresASecretInAnySetting(String system) throws Exception {
+    Random random = new Random(SEED + 3);
+    String secret = randomText(random, 12) + " {key}{data}}$(id);\"&/" + randomText(random, 12);
+    addPieces("DECLARED", secret.substring(0, 12));
+    addPieces("DECLARED", secret.substring(secret.length() - 12));
+    for (String name : List.of("declared.yaml", "declared.py")) {
+      Files.copy(Path.of("src/test/resources/secrets", name), directory.resolve(name));
+    }
+    write("expected.txt", secret);
+    write("roles.yaml", "{name: roles, clients: app, roles: {app: {system: declared.yaml}}}");
+    String run =
+        "./faultline run --out out --cluster process --faults none --duration 1s --system "
+            + system;
+
+    assertThat(shell(254, run)).contains("declared.yaml:3:", "{env:LICENCE} has no value");
+    shell(0, "LICENCE=$(cat expected.txt) " + run + " || [ $? -eq 2 ]");
+    String log = shell(0, "cat out/latest/logs/*/node.log");
+    shell(0, "./faultline report out/latest; ./faultline analyze out/latest || [ $? -eq 2 ]");
+    searchFiles(directory.resolve("out"));
+
+    assertThat(log)
+        .doesNotContain("changed")
+        .contains(
+            Stream.of(
+                    "file",
+                    "environment",
+                    "argument 2",
+                    "header",
+                    "/setup body",
+                    "/read query",
+                    "/write body")
+                .map(place -> place + " intact: {secret}")
+                .toList());
+    assertThat(directory.resolve("from-shell")).hasContent(secret);
     assertThat(leaks).isEmpty();
   }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The variables are global, so each case has names of its own. */
 class SecretReferencesTest {
@@ -42,6 +43,54 @@ class SecretReferencesTest {
     assertThat(ClusterSettings.ARGUMENTS.arguments(given)).containsExactly("--arguments", expected);
     assertThat(SecretMask.OUTPUT.mask(expected)).isEqualTo(expected);
     assertThat(String.join(" ", scenario.cluster().options().arguments())).isEqualTo(given);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--dsn=app:%s@tcp(127.0.0.1:3306)/app", "--dsn app:%s@/app", "app:%s@db:5432",
+            "app:%s@10.0.0.1",
+        "--user app:%s", "--user=app:%s", "-u ann@example.org:%s", "basic-auth=app:%s"
+      })
+  void thePasswordOfALoginIsStoredAsAReference(String form) {
+    String given = form.formatted("7Lg/q+@w:x");
+    Scenario scenario = with(ClusterSettings.ARGUMENTS, given);
+
+    assertThat(String.join(" ", scenario.storedArguments()).replaceAll("\\{env:\\w+}", "%s"))
+        .isEqualTo(form);
+    assertThat(String.join(" ", scenario.cluster().options().arguments())).isEqualTo(given);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--peer=host:2380 -u host:8080/a -u http://host:80 -u redis:7.2",
+        "--image=redis:alpine@sha256:0a1b2c3d host:5000/redis:v7.2@sha256:0a1b2c3d npm:left-pad@1.3.0",
+        "--user 1000:1000 --user=100000:100000 --user www-data:www-data -u app1:app1 -u nobody:nogroup",
+        "--user $UID:$GID --user app:${GID}",
+        "--members=n1:2380@host1,n2:2380@host2 --voters=1@n1:9093,2@n2:9093 10.0.0.1:7000@17000",
+        "mailto:ann@example.org super.users=User:ann@EXAMPLE.ORG jdbc:oracle:thin:@db:1521",
+        "fsync:wal/N.log:append@ab12cd raft:apply-twice@lib,new=raft@lib zookeeper:3.10.12@/opt/zk"
+      })
+  void whatOnlyResemblesALoginIsStoredAsGiven(String given) {
+    assertThat(String.join(" ", with(ClusterSettings.ARGUMENTS, given).storedArguments()))
+        .isEqualTo(given);
+  }
+
+  @Test
+  void aComposeFileRequiresTheVariablesOfItsSettings(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("compose.yaml"),
+            """
+            services: {app: {image: app, ports: [80]}}
+            x-faultline:
+              http: {read: "GET /{key}", write: "PUT /{key} {value} {env:UNSET_THREE}"}
+            """);
+    Scenario scenario = with(ClusterSettings.SYSTEM, file.toString());
+
+    assertThatThrownBy(() -> RunSetup.of(scenario))
+        .hasMessageContainingAll("compose.yaml:3:", "{env:UNSET_THREE} has no value");
   }
 
   @Test

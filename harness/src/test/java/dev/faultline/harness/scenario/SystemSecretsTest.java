@@ -47,6 +47,9 @@ class SystemSecretsTest {
         "STRIPE_KEY|xk_4eC39HqLyjWDarjt|after 39HqLyj|after {secret}",
         "STRIPE_KEY|xk_4eC39HqLyjWDarjt|with xk_4eC39H…|with {secret}…",
         "JDBC|jdbc:postgresql://db/a?user=u&password=Zx9%26kq77&ssl=no|denied Zx9&kq77|denied {secret}",
+        "DSN|app:Zx9kq77ab@tcp(db:3306)/app|app denied Zx9kq77ab|app denied {secret}",
+        "DSN|app:sunshine@tcp(db)/app|app denied sunshine|app denied {secret}",
+        "DB_USER|app:Zx9kq77ab|app denied Zx9kq77ab|app denied {secret}",
         "A_TOKEN|Zx9kq77ab|http://db:5432/a@b http://[::1]:80 http://db:5432|http://db:5432/a@b http://[::1]:80 http://db:5432"
       })
   void onlyTheSecretIsMasked(String name, String value, String text, String masked) {
@@ -66,15 +69,15 @@ class SystemSecretsTest {
         YamlNode.parse(
             file,
             """
-            arguments: [--requirepass, first-1x]
+            arguments: [--requirepass, first-1x, --user, "app:fourth-4x"]
             sql: {url: "jdbc:mysql://{host}/a?password=second-2x"}
             http: {login: 'POST /login {"password": "third 3x"}', headers: {Authorization: "Bearer {token}"}}
             """);
     SystemSecrets.maskFile(
         new SystemChoice.DefinitionFile(new SystemFile(file, content)), content, List.of(), mask);
 
-    assertThat(mask.mask("first-1x, second-2x, third 3x, {token}"))
-        .isEqualTo("{secret}, {secret}, {secret}, {token}");
+    assertThat(mask.mask("first-1x, second-2x, third 3x, fourth-4x, {token}"))
+        .isEqualTo("{secret}, {secret}, {secret}, {secret}, {token}");
   }
 
   @Test
@@ -115,6 +118,26 @@ class SystemSecretsTest {
 
     assertThat(mask.mask("foobared first-1x second-2x [licence] http://backend ^4.10.0"))
         .isEqualTo("foobared {secret} {secret} [licence] http://backend ^4.10.0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<db><password>Zx9&amp;kq77</password>\n<host>primary</host></db>",
+        "<password replace=\"true\">\n  <![CDATA[Zx9&kq77]]>\n</password><host>primary</host>",
+        "<property name=\"db.password\" value=\"Zx9&amp;kq77\"/><a name=\"host\" value=\"primary\"/>",
+        "<entry key='api-token'>Zx9&amp;kq77</entry><password-policy>primary</password-policy>",
+        "<name>db.password</name>\n  <value>Zx9&amp;kq77</value>",
+        "[{\"name\": \"DB_PASSWORD\", \"value\": \"Zx9&kq77\"}]",
+        "- name: DB_PASSWORD\n  value: 'Zx9&kq77'\n- name: HOST\n  value: primary",
+        "'password' => 'Zx9&kq77'",
+        "<dsn>app:Zx9&amp;kq77@tcp(primary)/app</dsn>"
+      })
+  void aValueFollowsTheNameOfItsCredentialInAnyMarkup(String content, @TempDir Path directory)
+      throws IOException {
+    new Credentials(mask).addFile(Files.writeString(directory.resolve("app.conf"), content));
+
+    assertThat(mask.mask("primary denied Zx9&kq77")).isEqualTo("primary denied {secret}");
   }
 
   @ParameterizedTest

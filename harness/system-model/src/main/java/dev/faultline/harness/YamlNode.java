@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A YAML node with its source position, for error messages. All of Faultline's YAML input is parsed
@@ -45,8 +47,45 @@ public sealed interface YamlNode {
     return map;
   }
 
-  /** A scalar, as it was written. A null or missing value is the empty string. */
-  record Text(String location, String value) implements YamlNode {
+  /** Returns all scalar values within this node, in file order. */
+  default Stream<Text> scalars() {
+    return switch (this) {
+      case Text text -> Stream.of(text);
+      case Items list -> list.items().stream().flatMap(YamlNode::scalars);
+      case Mapping map -> map.entries().values().stream().flatMap(each -> each.value().scalars());
+    };
+  }
+
+  /** Returns this node with {@code function} applied to all scalar values, but not to keys. */
+  default YamlNode mapTexts(UnaryOperator<Text> function) {
+    return switch (this) {
+      case Text text -> function.apply(text);
+      case Items(String location, List<YamlNode> items) ->
+          new Items(location, items.stream().map(item -> item.mapTexts(function)).toList());
+      case Mapping(String location, Map<String, Entry> entries) -> {
+        Map<String, Entry> result = new LinkedHashMap<>();
+        entries.forEach((key, entry) -> {
+          YamlNode value = entry.value().mapTexts(function);
+          // The result of an interpolation is a string, even if it looks like a number.
+          boolean isString = entry.style() == Style.PLAIN && !value.equals(entry.value());
+          result.put(
+              key, new Entry(entry.location(), value, isString ? Style.OTHER : entry.style()));
+        });
+        yield new Mapping(location, result);
+      }
+    };
+  }
+
+  /**
+   * A scalar. A null or missing value is the empty string.
+   *
+   * @param source the value before its {@link EnvironmentReferences} were expanded
+   */
+  record Text(String location, String value, String source) implements YamlNode {
+
+    public Text(String location, String value) {
+      this(location, value, value);
+    }
 
     /**
      * Returns the element of {@code choices} whose name, given by {@code label}, equals this value.

@@ -18,17 +18,39 @@ public record Credentials(SecretMask mask) {
   /** Adds to the mask of this process. */
   public static final Credentials OUTPUT = new Credentials(SecretMask.OUTPUT);
 
+  /** What follows the name of a credential in XML, up to the end of its value. */
+  private static final String ELEMENT =
+      "[\"']?(?:</\\w+>\\s*<(?:value|string))?(?: \\w+=\"[^\"]*\")*>\\s*+(?:<!\\[CDATA\\[(.*?)]]>|([^<]*[^<\\s])\\s*</)";
+
   /**
-   * A credential in a query, a connection string, JSON, SQL, a command line or a configuration
-   * file. One group has its value.
+   * A credential in a query, a connection string, JSON, XML, SQL, a command line or a configuration
+   * file. Its name may itself be a value, next to one called {@code value}. One group has its
+   * value.
    */
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
-          "(?:"
-              + CredentialNames.CONFIGURED
-              + "(?:\"? *[:=] *(?:Bearer |Basic )?| (?='))|(?:(?<!\\S)--[\\w.-]*"
-              + CredentialNames.CONFIGURED
-              + "|(?m:^)(?:password|requirepass)) +(?!-))(?:\"([^\"]*)\"|'([^']*)'|([^\\s&;\"']+))");
+          ("%1$s%2$s|(?:%1$s(?:(?:[\"']?,?\\s*(?<!\\w)\"?value)?[\"']? *(?:=>|[:=]) *(?:Bearer |Basic )?| (?='))"
+                  + "|(?:(?<!\\S)--[\\w.-]*%1$s|(?m:^)(?:password|requirepass)) +(?!-))"
+                  + "(?:\"([^\"]*)\"|'([^']*)'|([^\\s&;\"']+))")
+              .formatted(CredentialNames.CONFIGURED, ELEMENT));
+
+  /** The end of the name of a setting whose value may be {@code user:password}. */
+  private static final String LOGIN_NAME = "(?i:user|auth|login|(?<!\\S)-u)";
+
+  /**
+   * The password in {@code user:password}, before a host or after a {@link #LOGIN_NAME}. A port, a
+   * path or a Unix group is no password, and a digest or version is no host. A plain word counts
+   * only before a host with a port, because of {@code raft:apply-twice@lib}.
+   */
+  private static final Pattern LOGIN =
+      Pattern.compile(
+          ("(?<![^\\s=,;\"'>])(?!jdbc:|mailto:|sips?:|User:)[\\w.%%-]+%1$s"
+                  + "(?!(?:[a-z-]+|v?\\d+\\.[\\w.-]+)(?:,|@(?![\\w.-]*(?:\\(|:\\d{4}))))"
+                  + "((?:(?!://)[^\\s\"'{}<]){1,512})"
+                  + "@(?!sha\\d+:|\\p{XDigit}{4,}(?![\\w.(-]))(?=[a-zA-Z/{\\[]|\\d+(?:\\.\\d+){3})"
+                  + "|%2$s(?:\"? *[:=] *| +)[\"']?(?<user>[\\w.@-]+)%1$s"
+                  + "(?!(?:\\k<user>|[a-z_-]{1,12})(?![^\\s\"']))([^\\s\"'{}]+)(?![^\\s\"'])")
+              .formatted(":(?!/|[\\d.]{1,5}(?![^\\s\"'@,;:/]))", LOGIN_NAME));
 
   /** Values that only switch a credential on, or are the path of one. */
   private static final Pattern SWITCH_OR_PATH =
@@ -63,19 +85,25 @@ public record Credentials(SecretMask mask) {
   }
 
   /**
-   * Replaces the passwords of URLs and the values of credentials within {@code text}.
+   * Replaces the passwords of logins and the values of credentials within {@code text}.
    *
+   * @param setting the name of the variable or flag that has this text; may be empty
    * @param replacement receives the name and the value of each
    */
-  public static String replaceEmbedded(String text, BinaryOperator<String> replacement) {
-    String replaced = text;
-    for (Pattern pattern : List.of(SecretMask.URL_PASSWORD, ASSIGNMENT)) {
+  public static String replaceEmbedded(
+      String setting, String text, BinaryOperator<String> replacement) {
+    String label = setting.matches(".*" + LOGIN_NAME) ? "user=" : "";
+    String replaced = label + text;
+    for (Pattern pattern : List.of(SecretMask.URL_PASSWORD, LOGIN, ASSIGNMENT)) {
       replaced =
           pattern
               .matcher(replaced)
               .replaceAll(found -> {
                 int group =
-                    IntStream.of(1, 2, 3).filter(i -> found.start(i) >= 0).findFirst().orElse(1);
+                    IntStream.rangeClosed(1, found.groupCount())
+                        .filter(i -> found.start(i) >= 0)
+                        .max()
+                        .orElse(1);
                 String value = found.group(group);
                 String before = found.group().substring(0, found.start(group) - found.start());
                 String name = pattern.equals(ASSIGNMENT) ? before : "password";
@@ -88,7 +116,7 @@ public record Credentials(SecretMask mask) {
                         + found.group().substring(found.end(group) - found.start()));
               });
     }
-    return replaced;
+    return replaced.substring(label.length());
   }
 
   /** Adds the value of a variable if it is secret, and the credentials within it. */
@@ -97,16 +125,22 @@ public record Credentials(SecretMask mask) {
     if (isSecret(name, bare) && !TEMPLATE.matcher(bare).matches()) {
       add(bare);
     }
-    addEmbedded(value);
+    var unused = replaceEmbedded(name, value, (label, secret) -> add(secret));
   }
 
   public void addEmbedded(String text) {
-    var unused = replaceEmbedded(text, (name, value) -> add(value));
+    var unused = replaceEmbedded("", text, (name, value) -> add(value));
   }
 
-  /** Adds {@code secret}, also as a URL would be decoded, and returns it. */
+  /** Adds {@code secret}, also as a URL or XML would be decoded, and returns it. */
   public String add(String secret) {
-    mask.add(List.of(secret), CredentialNames.CONFIGURED);
+    String inXml =
+        secret
+            .replace("&lt;", "<")
+            .replace("&gt;", ">")
+            .replace("&quot;", "\"")
+            .replace("&amp;", "&");
+    mask.add(List.of(secret, inXml), CredentialNames.CONFIGURED);
     try {
       mask.add(
           List.of(URLDecoder.decode(secret.replace("+", "%2B"), StandardCharsets.UTF_8)),
@@ -142,6 +176,7 @@ public record Credentials(SecretMask mask) {
       }
       var unused =
           replaceEmbedded(
+              "",
               text.replaceAll("(?m)^[ \\t]*#.*|[,}\\]]+(?!\\S)", ""),
               (name, value) -> NO_LITERAL.matcher(value).matches() ? value : add(value));
     } catch (IOException unused) {

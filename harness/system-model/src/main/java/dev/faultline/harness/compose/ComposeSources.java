@@ -1,5 +1,6 @@
 package dev.faultline.harness.compose;
 
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.YamlNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,9 +61,11 @@ record ComposeSources(
     all.replaceAll((key, entry) ->
         new YamlNode.Entry(
             entry.location(),
-            variables.interpolateSettings(
-                entry.value(),
-                value -> TEMPLATE_KEYS.contains(key) ? value.replaceAll("[{}]", "$0$0") : value),
+            EnvironmentReferences.resolve(
+                variables.interpolateSettings(
+                    entry.value(),
+                    value ->
+                        TEMPLATE_KEYS.contains(key) ? value.replaceAll("[{}]", "$0$0") : value)),
             entry.style()));
     return new YamlNode.Mapping(
         settings.values().stream()

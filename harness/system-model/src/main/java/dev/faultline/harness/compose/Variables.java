@@ -3,7 +3,6 @@ package dev.faultline.harness.compose;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -76,25 +75,7 @@ record Variables(Map<String, String> values, Warnings warnings) {
   }
 
   private static YamlNode mapValues(YamlNode node, Function<YamlNode.Text, String> function) {
-    return switch (node) {
-      case YamlNode.Text text -> new YamlNode.Text(text.location(), function.apply(text));
-      case YamlNode.Items(String location, List<YamlNode> items) ->
-          new YamlNode.Items(
-              location, items.stream().map(item -> mapValues(item, function)).toList());
-      case YamlNode.Mapping(String location, Map<String, YamlNode.Entry> entries) -> {
-        Map<String, YamlNode.Entry> result = new LinkedHashMap<>();
-        entries.forEach((key, entry) -> {
-          YamlNode value = mapValues(entry.value(), function);
-          // The result of an interpolation is a string, even if it looks like a number.
-          boolean isString = entry.style() == YamlNode.Style.PLAIN && !value.equals(entry.value());
-          result.put(
-              key,
-              new YamlNode.Entry(
-                  entry.location(), value, isString ? YamlNode.Style.OTHER : entry.style()));
-        });
-        yield new YamlNode.Mapping(location, result);
-      }
-    };
+    return node.mapTexts(text -> new YamlNode.Text(text.location(), function.apply(text)));
   }
 
   /**

@@ -169,7 +169,7 @@ public record HttpDriver(
     Map<String, String> headers = new LinkedHashMap<>();
     keys.childMapping("headers", List.of())
         .texts()
-        .forEach((name, text) -> headers.put(name, text.value()));
+        .forEach((name, text) -> headers.put(name, text.source()));
     Request remove =
         keys.text("remove")
             .map(configured -> parseRequest(configured, List.of("prefix"), Optional.empty()))
@@ -289,7 +289,7 @@ public record HttpDriver(
 
   static Request parseRequest(
       YamlNode.Text text, List<String> variables, Optional<String> valuePointer) {
-    Matcher parts = REQUEST.matcher(text.value().strip());
+    Matcher parts = REQUEST.matcher(text.source().strip());
     if (!parts.matches()) {
       throw text.error(
           "'"
@@ -309,7 +309,7 @@ public record HttpDriver(
     }
     String body = Optional.ofNullable(parts.group(3)).orElse("");
     // Formats of several lines, such as NDJSON, may require the last line break.
-    boolean endsLine = body.contains("\n") && text.value().endsWith("\n");
+    boolean endsLine = body.contains("\n") && text.source().endsWith("\n");
     return new Request(
         parts.group(1), parts.group(2), endsLine ? body + "\n" : body, valuePointer, variables);
   }
@@ -424,9 +424,13 @@ public record HttpDriver(
             (node, request, timeout) ->
                 http.send(
                     request.method(),
-                    URI.create(loop.scheme() + "://" + NodeAddresses.text(node) + request.path()),
+                    URI.create(
+                        loop.scheme()
+                            + "://"
+                            + NodeAddresses.text(node)
+                            + fixedValues().path(request.path())),
                     headersOf(request),
-                    request.body(),
+                    fixedValues().body(request.body()),
                     timeout),
             http::close);
   }
@@ -566,11 +570,10 @@ public record HttpDriver(
     private HttpRequest.Builder build(
         InetSocketAddress node, Request request, Duration requestTimeout) {
       HttpRequest.Builder built =
-          HttpRequest.newBuilder(
-                  URI.create(origin(node) + request.path().replace("{prefix}", prefix)))
+          HttpRequest.newBuilder(URI.create(origin(node) + fixedValues().path(request.path())))
               .timeout(requestTimeout);
       headersOf(request).forEach(built::header);
-      String body = request.body().replace("{prefix}", prefix);
+      String body = fixedValues().body(request.body());
       return built.method(request.method(), HttpRequest.BodyPublishers.ofString(body));
     }
 
@@ -650,9 +653,14 @@ public record HttpDriver(
     }
   }
 
+  /** Returns the values for a request that belongs to no operation. */
+  private HttpTemplate fixedValues() {
+    return new HttpTemplate(Map.of("prefix", prefix), Map.of());
+  }
+
   /** Returns the headers to send with a request that belongs to no operation. */
   Map<String, String> headersOf(Request request) {
-    return headersOf(request, new HttpTemplate(Map.of(), Map.of()));
+    return headersOf(request, HttpTemplate.EMPTY);
   }
 
   /** Returns the headers to send with {@code request}, as a new map. */

@@ -39,12 +39,12 @@ record HttpLogin(HttpSequence requests, HttpStatuses expired) {
     http.childMapping("headers", List.of())
         .texts()
         .forEach((name, header) -> {
-          for (String variable : HttpTemplate.variablesIn(header.value())) {
+          for (String variable : HttpTemplate.variablesIn(header.source())) {
             if (steps.isEmpty()
                 && name.equalsIgnoreCase("Authorization")
                 && !operationVariables.contains(variable)) {
               throw header.error(
-                  "nothing defines {%s}; add the request that returns it to 'http', for example  login: POST /login"
+                  "nothing defines {%s}; write {env:NAME} for an environment variable, or add the request that returns it to 'http', for example  login: POST /login"
                       .formatted(variable));
             }
             results.add(variable);

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.xml.XmlEscapers;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.harness.EnvironmentReferences;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -16,11 +17,16 @@ import java.util.regex.Pattern;
  *
  * @param arguments the values from the system file or the workload, which are inserted as written
  * @param captured the values from responses. They are escaped, so that a response cannot change the
- *     structure of a request
+ *     structure of a request. So are the values of {@link EnvironmentReferences}
  */
-record HttpTemplate(Map<String, String> arguments, Map<String, CapturedValue> captured) {
+public record HttpTemplate(Map<String, String> arguments, Map<String, CapturedValue> captured) {
   static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
 
+  /** Fills in only references to the environment. */
+  public static final HttpTemplate EMPTY = new HttpTemplate(Map.of(), Map.of());
+
+  private static final Pattern VARIABLE_OR_REFERENCE =
+      Pattern.compile(VARIABLE + "|" + EnvironmentReferences.REFERENCE);
   private static final Pattern FORM = Pattern.compile("[\\w.%\\[\\]-]+=\\S*");
   private static final Pattern HEADER_VALUE = Pattern.compile("[ -~]*");
 
@@ -50,7 +56,7 @@ record HttpTemplate(Map<String, String> arguments, Map<String, CapturedValue> ca
    *
    * @throws IllegalArgumentException if a captured value cannot be a segment of a path
    */
-  String path(String template) {
+  public String path(String template) {
     return fill(
         template,
         (value, before) -> {
@@ -73,14 +79,14 @@ record HttpTemplate(Map<String, String> arguments, Map<String, CapturedValue> ca
         (value, unused) -> {
           Preconditions.checkArgument(
               HEADER_VALUE.matcher(value.text()).matches(),
-              "a captured value has characters that a header cannot contain");
+              "a captured value or an environment variable has characters that a header cannot contain");
           return value.text();
         });
   }
 
   /** Fills in a body that is JSON, a form, XML or plain text. */
-  String body(String template) {
-    if (template.startsWith("{") || template.startsWith("[")) {
+  public String body(String template) {
+    if ((template.startsWith("{") && !template.startsWith("{env:")) || template.startsWith("[")) {
       return fill(template, HttpTemplate::escapeJson);
     }
     if (template.startsWith("<")) {
@@ -99,10 +105,13 @@ record HttpTemplate(Map<String, String> arguments, Map<String, CapturedValue> ca
   }
 
   private String fill(String template, Escaping escaping) {
-    return VARIABLE
+    return VARIABLE_OR_REFERENCE
         .matcher(template)
         .replaceAll(found -> {
-          CapturedValue value = captured.get(found.group(1));
+          CapturedValue value =
+              found.group(1) == null
+                  ? new CapturedValue(EnvironmentReferences.expand(found.group()), true)
+                  : captured.get(found.group(1));
           return Matcher.quoteReplacement(
               value == null
                   ? arguments.getOrDefault(found.group(1), found.group())

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.Leaders;
@@ -130,7 +131,8 @@ public record SqlDriver(
 
     static Statement of(YamlNode.Text rawText, List<String> variableNames) {
       SystemFileRules.rejectMistypedVariables(rawText, VARIABLE, variableNames);
-      return of(rawText.value(), variableNames);
+      Statement parsed = of(rawText.source(), variableNames);
+      return new Statement(EnvironmentReferences.expand(parsed.sql), parsed.parameters);
     }
 
     static Statement of(String text, List<String> variableNames) {
@@ -231,7 +233,7 @@ public record SqlDriver(
         keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
         driver(url, loader),
-        url.value(),
+        url.source(),
         keys.text("password").map(YamlNode.Text::value).orElse(""),
         isolation(keys),
         keys.list("prepare").stream().map(YamlNode.Text::value).toList(),
@@ -468,7 +470,7 @@ public record SqlDriver(
     if (!password.isEmpty()) {
       properties.setProperty("password", password);
     }
-    Connection database = driver.connect(nodeUrl, properties);
+    Connection database = driver.connect(EnvironmentReferences.expand(nodeUrl), properties);
     if (database == null) {
       throw new SQLException("the JDBC driver does not accept the URL " + nodeUrl);
     }

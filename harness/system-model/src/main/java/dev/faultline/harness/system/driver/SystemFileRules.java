@@ -132,7 +132,7 @@ public record SystemFileRules(
    */
   static void rejectMistypedVariables(YamlNode.Text text, Pattern variable, List<String> known) {
     List<String> referenced =
-        variable.matcher(text.value()).results().map(found -> found.group(1)).toList();
+        variable.matcher(text.source()).results().map(found -> found.group(1)).toList();
     List<String> missing = known.stream().filter(name -> !referenced.contains(name)).toList();
     for (String name : referenced) {
       String hint = known.contains(name) ? "" : NearestName.hint(name, missing);
@@ -431,7 +431,7 @@ public record SystemFileRules(
     if (declared instanceof YamlNode.Items(String location, List<YamlNode> items)) {
       List<String> choices = new ArrayList<>();
       for (YamlNode item : items) {
-        if (!(item instanceof YamlNode.Text(String unused, String text))) {
+        if (!(item instanceof YamlNode.Text(var unused, String text, var unused2))) {
           throw item.error("the values of an argument must be strings or numbers");
         }
         choices.add(text);

@@ -6,6 +6,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.driver.HttpTemplate;
 import dev.faultline.harness.system.machine.LocalCommand;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -76,7 +77,7 @@ sealed interface FileFaultAction {
       boolean allowsAnyNode) {
     List<YamlNode.Text> texts = fault.list(key);
     if (texts.size() == 1 && fault.value(key).orElseThrow() instanceof YamlNode.Text text) {
-      Matcher request = HttpAction.SYNTAX.matcher(text.value().strip());
+      Matcher request = HttpAction.SYNTAX.matcher(text.source().strip());
       if (request.matches()) {
         List<Template> parts =
             templates.parseCommand(
@@ -86,7 +87,10 @@ sealed interface FileFaultAction {
                         text.location(), Optional.ofNullable(request.group("body")).orElse(""))),
                 NODE_ID_VARIABLES);
         return new HttpAction(
-            request.group("method"), parts.getFirst(), parts.getLast(), allowsAnyNode);
+            request.group("method"),
+            parts.getFirst().keepingReferences(),
+            parts.getLast().keepingReferences(),
+            allowsAnyNode);
       }
       return new CommandAction(
           true, templates.parseCommand(List.of(text), NODE_ID_VARIABLES), baseDirectory);
@@ -203,13 +207,23 @@ sealed interface FileFaultAction {
       return send(node, RESPONSE_TIMEOUT);
     }
 
+    String urlFor(FaultedNode node) {
+      return HttpTemplate.EMPTY.path(
+          url.with(node.handles()).expand(node.addresses(), SystemOptions.STANDARD));
+    }
+
+    String bodyFor(FaultedNode node) {
+      return HttpTemplate.EMPTY.body(
+          body.with(node.handles()).expand(node.addresses(), SystemOptions.STANDARD));
+    }
+
     /** Sends the request, and returns the body of the first successful response. */
     String send(FaultedNode node, Duration timeout) throws IOException, InterruptedException {
       if (!node.handles().keySet().containsAll(usedNodeIdVariables())) {
         throw new IOException(node.name() + " is not running");
       }
-      String filled = url.with(node.handles()).expand(node.addresses(), SystemOptions.STANDARD);
-      String text = body.with(node.handles()).expand(node.addresses(), SystemOptions.STANDARD);
+      String filled = urlFor(node);
+      String text = bodyFor(node);
       if (!filled.startsWith("/")) {
         return sendTo(node, filled, text, timeout);
       }

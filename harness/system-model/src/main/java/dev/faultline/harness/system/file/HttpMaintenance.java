@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.driver.HttpReply;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -111,8 +110,8 @@ public final class HttpMaintenance implements Maintenance {
     for (FileFaultAction.HttpAction request : requests) {
       response =
           response.thenCompose(previousResponse -> {
-            String url = expand(request.url(), node, previousResponse);
-            String body = expand(request.body(), node, previousResponse);
+            String url = expand(request.urlFor(node), previousResponse);
+            String body = expand(request.bodyFor(node), previousResponse);
             List<URI> uris = candidateUris(url, node, servers);
             CompletionStage<String> attempt =
                 sendAndReadBody(sender, request.method(), uris.getFirst(), body);
@@ -165,9 +164,9 @@ public final class HttpMaintenance implements Maintenance {
         });
   }
 
-  private static String expand(Template template, FaultedNode node, String previousResponse) {
+  private static String expand(String text, String previousResponse) {
     return JSON_POINTER_PLACEHOLDER
-        .matcher(template.expand(node.addresses(), SystemOptions.STANDARD))
+        .matcher(text)
         .replaceAll(
             pointer -> Matcher.quoteReplacement(valueAt(pointer.group(1), previousResponse)));
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
@@ -160,7 +161,7 @@ public final class RoleLayout {
   private static YamlNode.Mapping readIncludedSystem(Path file, YamlNode.Text reference) {
     YamlNode content;
     try {
-      content = YamlNode.read(file);
+      content = EnvironmentReferences.resolve(YamlNode.read(file));
     } catch (NoSuchFileException unused) {
       throw reference.error(TextFile.notFoundMessage(file));
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.faultline.harness.system.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.Resources;
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.driver.SystemFileRules;
@@ -89,9 +90,11 @@ public final class SystemFile {
    */
   public SystemFile(Path path, YamlNode content) {
     this.path = path;
-    this.content = content;
+    this.content = EnvironmentReferences.resolve(content);
     this.roles =
-        content instanceof YamlNode.Mapping keys ? RoleLayout.of(path, keys) : Optional.empty();
+        this.content instanceof YamlNode.Mapping keys
+            ? RoleLayout.of(path, keys)
+            : Optional.empty();
   }
 
   /** Reads and parses {@code file}. */
@@ -101,6 +104,13 @@ public final class SystemFile {
 
   public Path path() {
     return path;
+  }
+
+  /** Returns the content of this file, and of those that its roles include. */
+  public Stream<YamlNode> contents() {
+    return Stream.concat(
+        Stream.of(content),
+        roles.stream().flatMap(layout -> layout.roles().stream()).map(RoleLayout.Entry::included));
   }
 
   /** Returns the roles that the file declares; empty if it describes one program. */

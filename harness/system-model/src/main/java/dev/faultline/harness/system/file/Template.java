@@ -1,6 +1,7 @@
 package dev.faultline.harness.system.file;
 
 import com.google.common.base.Splitter;
+import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.NodeAddresses;
@@ -75,9 +76,14 @@ record Template(String text, Map<String, String> fileVariables) {
   private static final List<String> LIST_VARIABLES =
       List.of("cluster", "others", "clients", "other-clients", "socks");
 
-  /** Matches a doubled brace, a variable with an optional form, or an unmatched brace. */
+  /**
+   * Matches a reference, a doubled brace, a variable with an optional form, or an unmatched brace.
+   */
   private static final Pattern BRACES =
-      Pattern.compile("\\{\\{|}}|\\{(?<name>[^:}]*)(?<form>:[^}]*)?}|[{}]");
+      Pattern.compile(
+          "(?<env>"
+              + EnvironmentReferences.REFERENCE
+              + ")|\\{\\{|}}|\\{(?<name>[^:}]*)(?<form>:[^}]*)?}|[{}]");
 
   /** Matches a possible placeholder in a form, such as {@code HOST}. */
   private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z]+\\b");
@@ -130,20 +136,23 @@ record Template(String text, Map<String, String> fileVariables) {
    * @throws UserError if it has an unmatched brace or an unknown variable
    */
   static Template of(YamlNode.Text text, Map<String, String> fileVariables) {
-    Matcher braces = BRACES.matcher(text.value());
+    Matcher braces = BRACES.matcher(text.source());
     while (braces.find()) {
       String error =
           switch (braces.group()) {
             case "{{", "}}" -> "";
             case "{" -> "unmatched '{'; write '{{' for a literal brace";
             case "}" -> "unmatched '}'; write '}}' for a literal brace";
-            default -> variableError(braces.group("name"), braces.group("form"), fileVariables);
+            default ->
+                braces.group("env") != null
+                    ? ""
+                    : variableError(braces.group("name"), braces.group("form"), fileVariables);
           };
       if (!error.isEmpty()) {
-        throw text.error("in '" + text.value() + "': " + error);
+        throw text.error("in '" + text.source() + "': " + error);
       }
     }
-    return new Template(text.value(), fileVariables);
+    return new Template(text.source(), fileVariables);
   }
 
   /** Returns an error message for an invalid variable, or an empty string if it is valid. */
@@ -247,6 +256,12 @@ record Template(String text, Map<String, String> fileVariables) {
     return new Template(text, all);
   }
 
+  /** Returns this template with its references as literal text, for a caller that escapes them. */
+  Template keepingReferences() {
+    return new Template(
+        EnvironmentReferences.REFERENCE.matcher(text).replaceAll("{$0}"), fileVariables);
+  }
+
   /** Returns the text for one node. It must not be passed to a shell; see {@link #toShellWord}. */
   String expand(NodeAddresses node, SystemOptions options) {
     return toShellWord(node, options).toString();
@@ -269,7 +284,9 @@ record Template(String text, Map<String, String> fileVariables) {
       end = braces.end();
       String name = braces.group("name");
       String format = braces.group("form");
-      if (name == null) {
+      if (braces.group("env") != null) {
+        word.addValue(EnvironmentReferences.expand(braces.group()));
+      } else if (name == null) {
         word.addLiteral(braces.group().substring(1));
       } else if (format == null) {
         word.addValue(expandScalarVariable(name, node, options));

@@ -71,30 +71,32 @@ record TemplateParser(Map<String, String> constants, PeerRouting routing, boolea
     for (YamlNode.Text argument : arguments) {
       StringBuilder text = new StringBuilder();
       int end = 0;
-      for (MatchResult variable : COMMAND_VARIABLE.matcher(argument.value()).results().toList()) {
+      for (MatchResult variable : COMMAND_VARIABLE.matcher(argument.source()).results().toList()) {
         String name = variable.group(1);
         boolean isDeferred = deferredVariables.contains(name);
         boolean hasFormat = variable.group(2) != null;
         boolean isVariable =
-            !hasFormat && (constants.containsKey(name) || Template.builtInNames().contains(name));
+            hasFormat
+                ? name.equals("env")
+                : constants.containsKey(name) || Template.builtInNames().contains(name);
         // Nested braces, as in {a:{b:1}}, are literal unless they enclose a variable.
         if (isDeferred
             ? hasFormat
-            : !isVariable && argument.value().startsWith("}", variable.end())) {
+            : !isVariable && argument.source().startsWith("}", variable.end())) {
           continue;
         }
-        String hint = isDeferred ? "" : NearestName.hint(name, deferredVariables);
+        String hint = isDeferred || isVariable ? "" : NearestName.hint(name, deferredVariables);
         if (!hint.isEmpty()
             && !constants.containsKey(name)
             && !Template.builtInNames().contains(name)) {
           throw argument.error(
-              "in '" + argument.value() + "': unknown variable '{" + name + "}'" + hint);
+              "in '" + argument.source() + "': unknown variable '{" + name + "}'" + hint);
         }
-        text.append(escapeBraces(argument.value().substring(end, variable.start())));
+        text.append(escapeBraces(argument.source().substring(end, variable.start())));
         text.append(variable.group());
         end = variable.end();
       }
-      text.append(escapeBraces(argument.value().substring(end)));
+      text.append(escapeBraces(argument.source().substring(end)));
       escaped.add(new YamlNode.Text(argument.location(), text.toString()));
     }
     Map<String, String> withDeferred = new LinkedHashMap<>(constants);
@@ -114,7 +116,7 @@ record TemplateParser(Map<String, String> constants, PeerRouting routing, boolea
     List<YamlNode.Text> arguments = new ArrayList<>(command);
     if (!arguments.isEmpty() && arguments.getFirst().value().matches("[^{/].*/.*")) {
       YamlNode.Text first = arguments.getFirst();
-      arguments.set(0, new YamlNode.Text(first.location(), "{here}/" + first.value()));
+      arguments.set(0, new YamlNode.Text(first.location(), "{here}/" + first.source()));
     }
     return arguments;
   }

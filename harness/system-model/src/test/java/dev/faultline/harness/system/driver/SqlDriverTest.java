@@ -99,6 +99,21 @@ class SqlDriverTest {
     return new Outcome.Ok(value, null);
   }
 
+  @Test
+  void theUrlThePasswordAndStatementsTakeValuesFromTheEnvironment() throws Exception {
+    String path = System.getenv("PATH");
+    String file =
+        FILE.replace(URL, "jdbc:h2:mem:login;INIT=set @a='{env:PATH}'\n  password: '{env:PATH}'")
+            .replace(
+                "where k = :key\n  write",
+                "where k = :key and @a = '{env:PATH}' and @a not like '{%'\n  write");
+    try (Connection unused = DriverManager.getConnection("jdbc:h2:mem:login", "", path);
+        ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30))) {
+      assertThat(invoke(open(clients), new Operation.Write("k", 7))).isEqualTo(ok(Json.of(7)));
+      assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.of(7)));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLostTableIsCreatedAgainOnlyIfThatCannotDestroyData(boolean isHarmless) throws Exception {
