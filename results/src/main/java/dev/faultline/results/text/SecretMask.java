@@ -65,8 +65,8 @@ public final class SecretMask {
           "(?<=\\p{Alnum})(?<!\\\\[nrt])(?=\\p{Alnum})|(?<=\\d[-:.,])(?=\\d)|(?<=\\d)(?=[-:.,]\\d)");
 
   /** Words of Faultline's own commands, placeholders and histories. */
-  private static final Set<String> RESERVED_WORDS =
-      Set.of("faultline secret password env invoke ok fail info nemesis read write".split(" "));
+  private static final List<String> RESERVED_WORDS =
+      List.of("faultline secret password env invoke ok fail info nemesis read write".split(" "));
 
   /**
    * The search patterns.

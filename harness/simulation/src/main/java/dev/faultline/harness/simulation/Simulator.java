@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.loop.SimulationLoop;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.Narrator;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.loop.SimulationLoop;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeWatch;

@@ -1,7 +1,6 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.programs.ProgramLoop;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
@@ -117,7 +116,7 @@ final class CarrierLoop extends ProgramLoop {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null
           && !frame.getClassName().startsWith(CarrierLoop.class.getPackageName())
-          && !frame.getClassName().startsWith(SimulationLoop.class.getPackageName())) {
+          && !frame.getClassName().startsWith(ProgramLoop.class.getPackageName())) {
         return frame.toString();
       }
     }

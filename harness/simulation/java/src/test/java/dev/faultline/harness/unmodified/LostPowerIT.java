@@ -156,7 +156,7 @@ class LostPowerIT {
   void aHeaderCanReachTheDiskBeforeItsData() throws Exception {
     var faults = ImmutableMap.of(SimulatorFault.POWER_LOSS, 1.0);
 
-    assertThat(SimulatedProgram.run(MissingBarrier.class, 1, faults, 1, directory))
+    assertThat(SimulatedProgram.run(MissingBarrier.class, 2, faults, 1, directory))
         .contains("header without data");
   }
 

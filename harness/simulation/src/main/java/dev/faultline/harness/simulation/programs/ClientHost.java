@@ -2,10 +2,10 @@ package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.SimulationLoop;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.simulation.SimulationLoop;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;

@@ -1,8 +1,8 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.loop.SimulationLoop;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.SimulationLoop;
 import java.time.Duration;
 import java.util.Optional;
 

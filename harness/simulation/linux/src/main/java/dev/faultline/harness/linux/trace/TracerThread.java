@@ -1,6 +1,6 @@
 package dev.faultline.harness.linux.trace;
 
-import dev.faultline.harness.simulation.DelegateThread;
+import dev.faultline.harness.loop.DelegateThread;
 import java.lang.management.ManagementFactory;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

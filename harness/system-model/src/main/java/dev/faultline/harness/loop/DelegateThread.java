@@ -1,4 +1,4 @@
-package dev.faultline.harness.simulation;
+package dev.faultline.harness.loop;
 
 /**
  * A helper thread to which the run's event loop delegates tasks. The loop's thread waits for it in

@@ -1,9 +1,9 @@
-package dev.faultline.harness.simulation;
+package dev.faultline.harness.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.loop.HangDetector.State;
 import dev.faultline.harness.loop.VirtualScheduler.Task;
-import dev.faultline.harness.simulation.HangDetector.State;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

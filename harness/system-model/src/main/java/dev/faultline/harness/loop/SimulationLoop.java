@@ -1,10 +1,8 @@
-package dev.faultline.harness.simulation;
+package dev.faultline.harness.loop;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.cluster.StuckRunException;
-import dev.faultline.harness.loop.VirtualScheduler;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

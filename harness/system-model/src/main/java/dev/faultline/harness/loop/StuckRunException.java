@@ -1,4 +1,4 @@
-package dev.faultline.harness.cluster;
+package dev.faultline.harness.loop;
 
 import dev.faultline.harness.EnvironmentException;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.simulation;
+package dev.faultline.harness.loop;
 
 import dev.faultline.harness.loop.VirtualScheduler.Task;
 import java.time.Duration;
