@@ -15,6 +15,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -233,6 +235,9 @@ public record RunDirectory(Path path) {
     Path directoryName = path.getFileName();
     Path base = path.resolveSibling("");
     Path pointer = base.resolve(LATEST);
+    if (Files.isDirectory(pointer, LinkOption.NOFOLLOW_LINKS)) {
+      deleteIfCopyOfSibling(pointer);
+    }
     if (!OutputFile.isReplaceable(pointer, OutputKind.POINTER)) {
       return;
     }
@@ -251,6 +256,35 @@ public record RunDirectory(Path path) {
       Files.move(temporary, pointer, StandardCopyOption.REPLACE_EXISTING);
     } catch (NoSuchFileException unused) {
       // It was deleted concurrently. The pointer is only a convenience, so the run continues.
+    }
+  }
+
+  /** A cache or an archive that follows links restores the pointer as a copy of its target. */
+  private static void deleteIfCopyOfSibling(Path pointer) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(pointer)) {
+      files = all.sorted(Comparator.reverseOrder()).toList();
+    }
+    try (Stream<Path> siblings = Files.list(pointer.toAbsolutePath().resolveSibling(""))) {
+      if (siblings.anyMatch(
+          sibling ->
+              OutputKind.POINTER.signature.matcher(String.valueOf(sibling.getFileName())).find()
+                  && files.stream()
+                      .allMatch(file -> isCopy(file, sibling.resolve(pointer.relativize(file)))))) {
+        for (Path file : files) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  private static boolean isCopy(Path file, Path original) {
+    try {
+      return Files.isDirectory(file)
+          ? Files.isDirectory(original)
+          : Files.mismatch(file, original) < 0;
+    } catch (IOException unused) {
+      return false;
     }
   }
 

@@ -106,6 +106,24 @@ class RunDirectoryTest {
   }
 
   @Test
+  void aLatestThatWasRestoredAsACopyIsReplacedUnlessItHasChanged() throws IOException {
+    RunDirectory first = begin("first", STARTED);
+    Files.writeString(first.historyNdjson(), "events");
+    Path latest = base.resolve(RunDirectory.LATEST);
+    Files.delete(latest);
+    first.copyTo(latest);
+    Path notes = Files.writeString(latest.resolve("notes.txt"), "mine");
+
+    begin("second", STARTED.plusSeconds(60));
+    assertThat(notes).hasContent("mine");
+    Files.delete(notes);
+    RunDirectory third = begin("third", STARTED.plusSeconds(120));
+
+    assertThat(Files.readSymbolicLink(latest)).isEqualTo(third.path().getFileName());
+    assertThat(first.historyNdjson()).hasContent("events");
+  }
+
+  @Test
   void latestPassesByARunThatNeverBegan() throws IOException {
     RunDirectory first = RunDirectory.prepare(base, "first", STARTED);
     first.makeLatest();

@@ -317,11 +317,11 @@ public final class CampaignPlan {
         optionalImages.put(configuration, setup.request().images());
       }
     } catch (UserError e) {
-      boolean isOptionalHunt =
+      boolean isOptionalSimulation =
           entry.optional()
-              && entry.hunt().isPresent()
+              && scenario.cluster().kind() == ClusterKind.SIMULATED
               && !RunSetup.hasSimulator(scenario, unused -> true);
-      if (isOptionalHunt
+      if (isOptionalSimulation
           || (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty())) {
         recordSkipped(configuration, e.problem(), e);
         return;

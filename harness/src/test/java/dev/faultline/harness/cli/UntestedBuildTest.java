@@ -193,6 +193,26 @@ class UntestedBuildTest {
   }
 
   @Test
+  void anOptionalSimulationWhoseProgramIsMissingDoesNotKeepTheOthersFromRunning()
+      throws IOException {
+    Path system =
+        Files.writeString(
+            directory.resolve("db.yaml"),
+            "name: db\nprogram: not-installed\narguments: []\npeers: direct\nports: {client: 80}\n");
+
+    Ran ran =
+        campaign(
+            SMALL
+                + "matrix: [{name: plain}, {name: extra, optional: true, system: "
+                + system
+                + "}]",
+            "");
+
+    assertThat(ran.status()).as(ran.err()).isZero();
+    assertThat(ran.out()).containsPattern("skipped +configuration extra");
+  }
+
+  @Test
   void aConfigurationThatNeverRanForbidsValid() throws IOException {
     Ran ran = campaign(SMALL + "matrix: {workload: [register, set]}", "--time-limit=1ms");
 
