@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 static char **arguments, keys[256][64], values[256][32];
-static int writes;
+static int writes, counter;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static sem_t ping, pong;
 
@@ -41,6 +41,7 @@ static void *loop(void *unused) {
     if (is("handoff")) sem_post(&ping), sem_wait(&pong);
     if (is("fork") && (fork() == 0 || wait(0) < 0)) _exit(0);
     if (is("compute")) for (volatile int i = 0; i < 100000000; i++) if (i == 0) stat(".", &status);
+    if (is("count")) counter++;
     if (is("log")) fprintf(stderr, "%0999ld\n", left);
   }
   fprintf(stderr, "loop ends\n");

@@ -54,6 +54,12 @@ final class HuntListener implements Hunt.Listener {
     }
   }
 
+  @Override
+  public void runCutOff(long number, String reproduceCommand) {
+    screen.printLine("run " + number + " did not finish, and may be hung. To run it to its end:");
+    screen.printLine(reproduceCommand);
+  }
+
   /** Called after the last run. */
   void end() throws IOException, EnvironmentException {
     night.sampleCoverage(cores.getAsInt(), /* isLast= */ true);

@@ -148,7 +148,7 @@ final class ShrinkCommand extends FaultlineCommand {
                 .formatted(
                     NumberText.count(shrinker.runs(), "attempt"),
                     limit.isExpired()
-                        ? "the search was cut short, so raise --time-limit"
+                        ? "the search was cut short by an interruption or by --time-limit"
                         : simulated
                             ? "a simulated run reproduces only with the same versions of Faultline and the system"
                             : "raise --tries and --time-limit");

@@ -84,6 +84,9 @@ public final class Hunt {
      * hunt.
      */
     void runEnded(HuntedRun run) throws IOException, EnvironmentException;
+
+    /** Called, on any thread, for an abandoned run that may have been hung. */
+    default void runCutOff(long number, String reproduceCommand) {}
   }
 
   private final GivenOptions commonOptions;
@@ -454,7 +457,11 @@ public final class Hunt {
                               || !(run.foundNothing() || triage(run, request).isAccepted()))
                   : SimulationTask.unstored(request),
               attempt.cancellation());
-      attempt.end();
+      if (!(result instanceof SimulationResult.Abandoned)) {
+        attempt.end();
+      } else if (attempt.mayBeHung() && !request.reproduceCommands().isEmpty()) {
+        listener.runCutOff(number, request.reproduceCommands().getFirst());
+      }
       Optional<HuntedRun> run =
           toRun(number, options, result, request)
               .map(each -> classify(each, request).storedIn(result.directory(), Optional.empty()));

@@ -45,10 +45,16 @@ final class RunDeadline {
       }
     }
 
+    /** Returns whether the run has taken long, and no other has shown that to be normal. */
+    boolean mayBeHung() {
+      synchronized (RunDeadline.this) {
+        return nowNanos.getAsLong() - startNanos > Math.max(MIN_OVERDUE_NANOS, 2 * longestNanos);
+      }
+    }
+
     /** Without a finished run, there is no measure. Such a hunt does not pass in any case. */
     private boolean isOverdue() {
-      return longestNanos >= 0
-          && nowNanos.getAsLong() - startNanos > Math.max(MIN_OVERDUE_NANOS, 2 * longestNanos);
+      return longestNanos >= 0 && mayBeHung();
     }
   }
 

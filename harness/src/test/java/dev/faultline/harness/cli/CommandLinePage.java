@@ -95,7 +95,7 @@ final class CommandLinePage {
           "UNKNOWN: the test was inconclusive. See [Troubleshooting](../troubleshooting.md).";
       case LIMIT_MISSED -> "Every run was VALID, but a limit was missed or answers differ.";
       case NOT_READY -> "The environment is not ready, for example because a program is missing.";
-      case INTERRUPTED -> "Interrupted.";
+      case INTERRUPTED -> "Interrupted. After SIGTERM, the code is 143.";
       case BAD_INPUT -> "An option, a configuration file or a history is invalid.";
       case INTERNAL_ERROR -> "Internal error in Faultline.";
     };

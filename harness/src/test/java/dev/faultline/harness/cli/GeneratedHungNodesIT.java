@@ -3,7 +3,6 @@ package dev.faultline.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GeneratedHungNodesIT {
 
   private static final List<String> LINUX_LOOPS =
-      List.of("open", "access", "mkdir", "stat", "eof", "handoff", "fork");
+      List.of("open", "access", "mkdir", "stat", "eof", "handoff", "fork", "count");
   private static final List<String> JAVA_LOOPS =
       List.of("open", "access", "mkdir", "handoff", "yield", "count");
   private static final int SIGTERM_EXIT_CODE = 143;
@@ -71,14 +70,20 @@ class GeneratedHungNodesIT {
   @MethodSource("stores")
   void aNodeThatNeverBlocksIsJudgedByWhatItServes(LoopingStore store) throws Exception {
     boolean isHung = store.iterations() == LoopingStore.ENDLESS && !store.isInBackground();
-    HarnessProcess run = start(store);
-    try {
-      assertThat(run.status()).as(run::said).isEqualTo(isHung ? 1 : 0);
-      assertThat(run.directory().resolve("logs/n1/node.log")).content().contains("loop begins");
-      assertThat(run.said().contains("No recovery")).as(run::said).isEqualTo(isHung);
-    } finally {
-      run.endForcibly();
-    }
+    Path out = Files.createTempDirectory(directory, "runs");
+
+    HarnessProcess.Ended run =
+        HarnessProcess.toItsEnd(
+            List.of(
+                "run",
+                "--cluster=simulated",
+                "--seed=1",
+                "--out=" + out,
+                "--system=" + store.writeSystemFile(directory)));
+
+    assertThat(run.status()).as(run.screen()).isEqualTo(isHung ? 1 : 0);
+    assertThat(out.resolve("latest/logs/n1/node.log")).content().contains("loop begins");
+    assertThat(run.screen().contains("No recovery")).as(run.screen()).isEqualTo(isHung);
   }
 
   /** The simulator cannot preempt code of the JDK. The hunt goes on in another JVM. */
@@ -114,8 +119,15 @@ class GeneratedHungNodesIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSignalEndsARunThatIsStuck(boolean isJava) throws Exception {
+    LoopingStore store =
+        new LoopingStore(isJava, isJava ? "jdk" : "compute", 5, LoopingStore.ENDLESS, false);
     HarnessProcess run =
-        start(new LoopingStore(isJava, isJava ? "jdk" : "compute", 5, LoopingStore.ENDLESS, false));
+        HarnessProcess.run(
+            directory,
+            Map.of(),
+            "--cluster=simulated",
+            "--seed=1",
+            "--system=" + store.writeSystemFile(directory));
     try {
       await()
           .atMost(Duration.ofMinutes(2))
@@ -132,14 +144,5 @@ class GeneratedHungNodesIT {
     } finally {
       run.endForcibly();
     }
-  }
-
-  private static HarnessProcess start(LoopingStore store) throws IOException {
-    return HarnessProcess.run(
-        directory,
-        Map.of(),
-        "--cluster=simulated",
-        "--seed=1",
-        "--system=" + store.writeSystemFile(directory));
   }
 }

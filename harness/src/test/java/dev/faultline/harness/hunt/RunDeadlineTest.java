@@ -41,5 +41,6 @@ class RunDeadlineTest {
     timeLimit.complete(true);
 
     assertThat(first.cancellation()).isDone();
+    assertThat(first.mayBeHung()).isTrue();
   }
 }

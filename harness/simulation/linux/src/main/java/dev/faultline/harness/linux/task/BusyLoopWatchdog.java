@@ -169,6 +169,8 @@ final class BusyLoopWatchdog implements AutoCloseable {
     long startNanos = cpuNanos(slice);
     Ticks base = ticks(slice);
     long examinationTicks = FIRST_EXAMINATION_TICKS;
+    // Another full examination of the same loop would take far longer than its budget.
+    boolean wasExamined = slice.budgetNanos() == SPINNING_BUDGET_NANOS;
     while (slice.equals(currentSlice)) {
       Thread.sleep(FAST_CHECK_INTERVAL_MILLIS);
       Ticks now = ticks(slice);
@@ -176,8 +178,9 @@ final class BusyLoopWatchdog implements AutoCloseable {
         continue;
       }
       if (cpuNanos(slice) - startNanos >= slice.budgetNanos()) {
-        sendSigstopIfStillRunning(slice, new Interruption(MAX_STEPS, true));
-      } else if (now.system() != base.system()) {
+        sendSigstopIfStillRunning(
+            slice, new Interruption(wasExamined ? STEPS_PER_TICK : MAX_STEPS, true));
+      } else if (wasExamined || now.system() != base.system()) {
         base = now; // A signal could cut short a long call, such as fallocate(2).
       } else if (now.user() - base.user() >= examinationTicks) {
         int steps = (int) Math.min(MAX_STEPS, examinationTicks * STEPS_PER_TICK);

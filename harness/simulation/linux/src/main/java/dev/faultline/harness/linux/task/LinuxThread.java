@@ -330,11 +330,26 @@ public final class LinuxThread implements Call {
         || syscall == SystemCall.EXECVE) {
       return BusyNodeBackoff.FORK;
     }
-    // The result of a call that the kernel executes is unknown. Opening a file is slow in any case.
+    // The result of a call that the kernel executes is unknown, so each use of a path counts as
+    // failed.
     boolean isFailure = result < 0 && result > SyscallHandler.YIELD;
-    return isFailure || syscall == SystemCall.OPEN || syscall == SystemCall.OPENAT
+    return isFailure || (syscall != null && !PathArgument.of(syscall).isEmpty())
         ? BusyNodeBackoff.FAILED_CALL
         : 1;
+  }
+
+  /**
+   * Returns how long the thread must sleep after a preemption, or 0. Threads that compute share the
+   * node's one CPU, so that many of them cost no more real time than one.
+   */
+  long delayAfterPreemption(boolean isProvenSpin) {
+    long delayNanos = pollingBackoff.delayAfterPreemption(isProvenSpin);
+    if (isProvenSpin) {
+      return delayNanos;
+    }
+    List<LinuxThread> busy = process.threads().stream().filter(LinuxThread::isSpinning).toList();
+    return busy.size()
+        * busy.stream().mapToLong(each -> each.pollingBackoff.spinDelayNanos()).max().orElse(0);
   }
 
   private boolean isDelayedForPolling() {

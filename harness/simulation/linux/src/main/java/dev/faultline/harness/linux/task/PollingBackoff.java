@@ -81,6 +81,14 @@ final class PollingBackoff {
   /** The virtual time charged to a thread that was preempted in a busy loop. */
   static final long PREEMPTION_NANOS = Duration.ofMillis(1).toNanos();
 
+  /** The same for a loop that changes memory. Finding it again takes a twentieth of a second. */
+  private static final long MAX_BUSY_DELAY_NANOS = Duration.ofMillis(500).toNanos();
+
+  /**
+   * Such a loop's delay grows by this fraction, so that a computation of seconds is not distorted.
+   */
+  private static final int BUSY_GROWTH_DIVISOR = 40;
+
   private int preemptionsSinceLastCall;
   private int rdtscsSinceLastCall;
   private long spinDelayNanos;
@@ -115,11 +123,22 @@ final class PollingBackoff {
 
   /**
    * Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it, or 0.
+   *
+   * @param isProvenSpin whether it only waits for another thread, and must therefore notice that
+   *     soon
    */
-  long delayAfterPreemption() {
-    if (++preemptionsSinceLastCall > MAX_UNDELAYED_PREEMPTIONS) {
+  long delayAfterPreemption(boolean isProvenSpin) {
+    if (!isProvenSpin && spinDelayNanos >= MAX_SPIN_DELAY_NANOS) {
+      spinDelayNanos =
+          Math.min(MAX_BUSY_DELAY_NANOS, spinDelayNanos + spinDelayNanos / BUSY_GROWTH_DIVISOR);
+    } else if (++preemptionsSinceLastCall > MAX_UNDELAYED_PREEMPTIONS) {
       spinDelayNanos = Math.clamp(2 * spinDelayNanos, PREEMPTION_NANOS, MAX_SPIN_DELAY_NANOS);
     }
+    return spinDelayNanos;
+  }
+
+  /** Returns the result of the latest {@link #delayAfterPreemption}, or 0 after a call. */
+  long spinDelayNanos() {
     return spinDelayNanos;
   }
 

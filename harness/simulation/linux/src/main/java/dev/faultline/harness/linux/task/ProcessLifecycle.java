@@ -214,11 +214,11 @@ public final class ProcessLifecycle {
             terminate(thread.process(), SIGKILL);
             return false;
           }
-          if (stop == SpinDetector.SPINNING) {
+          if (stop == SpinDetector.SPINNING || stop == SpinDetector.BUSY) {
             thread.markSpinning();
             kernel.watchdog().onPreemption();
             kernel.scheduler().advance(PollingBackoff.PREEMPTION_NANOS);
-            long delayNanos = thread.pollingBackoff().delayAfterPreemption();
+            long delayNanos = thread.delayAfterPreemption(stop == SpinDetector.SPINNING);
             thread.process().chargeCpuTime(PollingBackoff.PREEMPTION_NANOS + delayNanos);
             kernel.makeReadyAfter(delayNanos, thread);
             return false;
@@ -273,8 +273,8 @@ public final class ProcessLifecycle {
   }
 
   /**
-   * Resumes a thread, and returns its next stop. Returns {@link SpinDetector#SPINNING} if it has to
-   * be preempted instead.
+   * Resumes a thread, and returns its next stop. Returns {@link SpinDetector#SPINNING} or {@link
+   * SpinDetector#BUSY} if it has to be preempted instead.
    */
   private int resume(LinuxThread thread, int signal) {
     Tracee tracee = thread.tracee;
@@ -291,7 +291,7 @@ public final class ProcessLifecycle {
       if (stop == SpinDetector.BUSY) {
         tracee.readRegisters();
         node.reportBusyLoop(tracee.get(RIP), spinDetector.isKnownBusyLoop(tracee.get(RIP)));
-        return SpinDetector.SPINNING;
+        return stop;
       }
       Interruption reason = stop == SIGSTOP ? kernel.watchdog().takeInterruption(thread) : null;
       if (reason == null) {
