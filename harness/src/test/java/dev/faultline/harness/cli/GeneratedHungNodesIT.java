@@ -108,11 +108,16 @@ class GeneratedHungNodesIT {
     assertThat(hunt.status()).as(hunt.screen()).isEqualTo(2);
     assertThat(hunt.screen())
         .containsIgnoringWhitespaces("the simulation is stuck")
-        .containsIgnoringWhitespaces("--seed 0x");
+        .containsIgnoringWhitespaces("reproduce");
     try (Stream<Path> files = Files.walk(out)) {
       assertThat(files.filter(file -> file.endsWith("logs/stacks.txt")))
           .isNotEmpty()
-          .allSatisfy(stacks -> assertThat(stacks).content().contains("LoopingStore.loop"));
+          .allSatisfy(stacks -> {
+            assertThat(stacks).content().contains("LoopingStore.loop");
+            assertThat(stacks.resolveSibling("../scenario.yaml").normalize())
+                .content()
+                .containsPattern("seed: .?0x");
+          });
     }
   }
 
