@@ -68,6 +68,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
+    <fastcsv.version>4.2.0</fastcsv.version>
     <guava.version>33.6.0-jre</guava.version>
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -206,6 +207,11 @@
         <groupId>dev.faultline</groupId>
         <artifactId>faultline-linux</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

@@ -13,11 +13,26 @@
 
   <artifactId>faultline-checkers</artifactId>
   <name>Faultline checkers</name>
-  <description>The history model and all consistency checkers. Depends only on the JDK.</description>
+  <description>The history model and all consistency checkers.</description>
 
   <properties>
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+  </dependencies>
 
   <profiles>
     <!-- JMH benchmarks of the inner loops, in src/jmh. To run them:

@@ -152,8 +152,6 @@
               <dependencyReducedPomLocation>${project.build.directory}/published.pom</dependencyReducedPomLocation>
               <artifactSet>
                 <excludes>
-                  <!-- It has no dependencies, and projects also use it alone. -->
-                  <exclude>dev.faultline:faultline-checkers</exclude>
                   <!-- Shared with the project: logging, native code, and ~/.testcontainers.properties, which holds
                        a class name. -->
                   <exclude>ch.qos.logback</exclude>
@@ -179,6 +177,10 @@
                 <relocation>
                   <pattern>com.google.</pattern>
                   <shadedPattern>dev.faultline.shaded.com.google.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>de.siegmar.</pattern>
+                  <shadedPattern>dev.faultline.shaded.de.siegmar.</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>dev.failsafe.</pattern>

@@ -40,7 +40,7 @@ public record CheckResult(
    */
   public static final String MISSING_EVIDENCE = "missingEvidence";
 
-  /** The key in {@code details} for the fields whose meaning was inferred, or that were ignored. */
+  /** The key in {@code details} for the ignored fields, and for an inferred unit of time. */
   public static final String LAYOUT = "layout";
 
   public CheckResult {
@@ -80,7 +80,7 @@ public record CheckResult(
     return history.hasUncertainTimeUnit()
         ? doubted(
             new Doubt(
-                "the times may also be nanoseconds since a boot; end their names with their unit, as in time_us or call_ns",
+                "the times may also be nanoseconds since a boot; declare their unit in a mapping, as in time: {at: .time, unit: us}",
                 /* ofValid= */ true))
         : this;
   }

@@ -1,10 +1,8 @@
 package dev.faultline.checkers;
 
-import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.PresumedOutcomes;
+import dev.faultline.checkers.history.Spellings;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Checks whether a recorded run satisfies one guarantee, such as linearizability.
@@ -74,16 +72,8 @@ public interface Checker {
       return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
     CheckResult checked = BothOrders.check(this, history, budget);
-    Optional<Doubt> presumed =
-        checked.verdict() instanceof Verdict.Invalid
-            ? PresumedOutcomes.doubt(history)
-            : Optional.empty();
-    if (presumed.isPresent()) {
-      CheckResult certain =
-          BothOrders.check(
-              this, PresumedOutcomes.withdraw(history), BothOrders.remainingAfter(checked, budget));
-      checked =
-          certain.verdict() instanceof Verdict.Invalid ? certain : checked.doubted(presumed.get());
+    if (checked.verdict() instanceof Verdict.Invalid) {
+      checked = Spellings.doubt(history).map(checked::doubted).orElse(checked);
     }
     return (needsReads() ? Observations.require(history, checked) : checked).qualifiedBy(history);
   }

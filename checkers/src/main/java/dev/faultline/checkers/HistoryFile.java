@@ -2,6 +2,7 @@ package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -29,6 +30,17 @@ public record HistoryFile(Path path, History history) {
    */
   public static HistoryFile open(Path path) throws IOException {
     return new HistoryFile(path, HistoryImport.read(path, Optional.empty()));
+  }
+
+  /**
+   * Reads a history file whose layout the YAML file {@code mapping} declares. {@code
+   * AutomaticChecker} then uses the mapping's model.
+   *
+   * @throws IOException if either file cannot be read or is malformed
+   */
+  public static HistoryFile open(Path path, Path mapping) throws IOException {
+    return new HistoryFile(
+        path, HistoryImport.read(path, Optional.empty(), Optional.empty(), Mapping.read(mapping)));
   }
 
   /** Runs {@code checker} on the history with the default budget. */

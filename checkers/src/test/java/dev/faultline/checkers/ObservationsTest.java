@@ -28,9 +28,9 @@ class ObservationsTest {
       """
       write    | 1                | read    | null           | 1
       add      | 1                | read    | null           | [1]
-      add      | 1                | get     | null           | 1
+      add      | 1                | read    | null           | 1
       enqueue  | 1                | dequeue | null           | 1
-      transfer | {"from":0,"to":1,"amount":1} | read | null  | {"0":4,"1":6}
+      transfer | {"from":0,"to":1,"amount":1} | read | null  | {"0":49,"1":51}
       txn      | [["append",1,1]] | txn     | [["r",1,null]] | [["r",1,[1]]]
       txn      | [["w",1,1]]      | txn     | [["r",1,null]] | [["r",1,1]]
       """;

@@ -7,7 +7,6 @@ import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.coordination.CoordinationAnomaly;
-import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
@@ -40,7 +39,5 @@ class StoredLabelsTest {
     assertThat(Assertion.Outcome.values())
         .extracting(StoredLabels::of)
         .containsExactly("broken", "reached", "expected", "nearer", "unreadable", "setup_complete");
-    assertThat(EventMember.fromLabel("answer")).contains(EventMember.RESULT);
-    assertThat(EventMember.fromLabel("nothing")).contains(EventMember.IGNORED);
   }
 }

@@ -100,13 +100,18 @@ class ArchitectureTest {
           .resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"));
 
   @ArchTest
-  static final ArchRule CHECKERS_NEED_NOTHING_BUT_THE_JDK =
+  static final ArchRule CHECKERS_NEED_ONLY_THE_JDK_AND_PARSERS =
       ArchRuleDefinition.classes()
           .that()
           .resideInAPackage("dev.faultline.checkers..")
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("java..", "org.jspecify.annotations..", "dev.faultline.checkers..");
+          .resideInAnyPackage(
+              "java..",
+              "org.jspecify.annotations..",
+              "tools.jackson..",
+              "de.siegmar..",
+              "dev.faultline.checkers..");
 
   @ArchTest
   static final ArchTests GENERAL_CODE_KNOWS_NO_SYSTEM = ArchTests.in(SystemIndependenceRules.class);

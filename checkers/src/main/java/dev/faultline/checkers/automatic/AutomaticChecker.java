@@ -4,10 +4,10 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.recognition.Recogniser;
 
 /**
- * Infers the model of a history from its operations, and checks the history against it.
+ * Checks a history against the model that its mapping declares, or else against those that Jepsen's
+ * tests use with its function names. With other names, the result is UNKNOWN.
  *
  * <p>If several models fit, the history is VALID if the strictest one allows it, and INVALID if
  * none does. Otherwise the verdict depends on which model was intended, and the result is UNKNOWN
@@ -40,7 +40,7 @@ public final class AutomaticChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     return CombinedVerdict.of(
-        Recogniser.recognise(recording.history()),
+        DeclaredGuarantee.NONE.recognise(recording.history()),
         budget,
         (candidate, remaining) -> CombinedVerdict.checker(candidate).check(recording, remaining));
   }

@@ -5,13 +5,13 @@ import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.Workload;
 import java.util.List;
 import java.util.function.Function;
 
-/** Checks transactions, inferring whether they access lists or registers. */
+/** Checks transactions over lists or registers, as the names of their micro-operations say. */
 public final class AutomaticTransactionChecker implements Checker {
 
   private static final String NO_TRANSACTIONS =
@@ -45,7 +45,7 @@ public final class AutomaticTransactionChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    return Recogniser.workloadOf(recording.history())
+    return ModelTable.workloadOf(recording.history())
         .map(workload -> checkers.apply(workload).check(recording, budget))
         .orElseGet(
             () -> new CheckOutcome(List.of(), "", NO_TRANSACTIONS).toResult(name(), startNanos));

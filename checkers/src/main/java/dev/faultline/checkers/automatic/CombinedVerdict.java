@@ -10,7 +10,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * Combines the results of checking one history against each candidate model.
@@ -38,9 +39,6 @@ public final class CombinedVerdict {
 
   private static final String FALLBACK_CHECKER_NAME = "automatic";
   private static final Json.Obj EMPTY_OBJECT = new Json.Obj(Map.of());
-
-  /** The stored kinds of findings about a value that no client had written yet. */
-  private static final List<String> UNWRITTEN_VALUES = List.of("garbage-read", "future-read");
 
   private CombinedVerdict() {}
 
@@ -69,20 +67,7 @@ public final class CombinedVerdict {
     List<CheckResult> refuted = new ArrayList<>();
     for (Candidate candidate : recognition.candidates()) {
       CheckResult result = checker.check(candidate, remainingBudget(budget, startNanos));
-      String fuller = Members.text(result.details(), LinearizabilityChecker.FULLER_MODEL);
-      if (result.verdict() instanceof Verdict.Unknown && Models.named(fuller).isPresent()) {
-        CheckResult asMap =
-            checker.check(
-                new Candidate.Linearizable(fuller, "updates return what they replace"),
-                remainingBudget(budget, startNanos));
-        return asMap.verdict() instanceof Verdict.Invalid
-            ? unknownResult(
-                result.checker(),
-                "%s. If it describes the previous value, the history is INVALID as --model %s"
-                    .formatted(result.summary(), fuller),
-                result.details())
-            : asMap;
-      }
+
       if (!(result.verdict() instanceof Verdict.Invalid)) {
         return refuted.isEmpty()
             ? result
@@ -90,47 +75,12 @@ public final class CombinedVerdict {
       }
       refuted.add(result);
     }
-    if (recognition.isComplete()) {
-      return unlessPreloaded(recognition, refuted, remainingBudget(budget, startNanos), checker);
-    }
-    String reason =
-        "INVALID as %s, but the history does not show whether that is the intended model. %s"
-            .formatted(recognition.candidates().getFirst().name(), refuted.getFirst().summary());
-    return ambiguousModelResult(recognition, refuted.getFirst(), reason);
+    return refuted.getLast(); // The most permissive model has the evidence that holds for all.
   }
 
   private static Budget remainingBudget(Budget budget, long startNanos) {
     Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
     return new Budget(left.isPositive() ? left : Duration.ofNanos(1), budget.memoryBytes());
-  }
-
-  /**
-   * Returns the last of the INVALID results, unless it depends on the inferred initial value of
-   * registers: a value that no client had written may have been there from the start.
-   */
-  private static <E extends Exception> CheckResult unlessPreloaded(
-      Recognition recognition,
-      List<CheckResult> invalidResults,
-      Budget budget,
-      CandidateChecker<E> checker)
-      throws E {
-    CheckResult last = invalidResults.getLast();
-    if (!recognition.candidateNames().getLast().startsWith("cas-register")
-        || recognition.candidates().contains(Recogniser.PRELOADED_REGISTER)
-        || !last.violations().stream().allMatch(each -> UNWRITTEN_VALUES.contains(each.kind()))) {
-      return last;
-    }
-    CheckResult preloaded = checker.check(Recogniser.PRELOADED_REGISTER, budget);
-    if (preloaded.verdict() instanceof Verdict.Invalid) {
-      return preloaded;
-    }
-    List<Candidate> all = new ArrayList<>(recognition.candidates());
-    all.add(Recogniser.PRELOADED_REGISTER);
-    return ambiguousModelResult(
-        new Recognition(all, recognition.functions(), true),
-        invalidResults.getFirst(),
-        Recogniser.PRELOADED_REGISTER,
-        preloaded);
   }
 
   /** Returns the checker for {@code candidate}. */
@@ -163,15 +113,23 @@ public final class CombinedVerdict {
     return showsOrder ? checker.withOrder() : checker;
   }
 
+  /** Explains how to name the model of a history whose functions have none. */
+  public static String describeMissingModel(Recognition recognition) {
+    List<String> models = Models.supporting(recognition.functions());
+    return "the operations %s do not determine a model; %s"
+        .formatted(
+            String.join(", ", recognition.functions()),
+            models.isEmpty()
+                ? "no built-in model has them all, so rename them in a mapping, or write a custom model"
+                : "name it with --model or in a mapping: " + String.join(", ", models));
+  }
+
   private static CheckResult noMatchingModelResult(Recognition recognition) {
     if (recognition.functions().isEmpty()) {
       return unknownResult(
           FALLBACK_CHECKER_NAME, "the history contains no client operations", EMPTY_OBJECT);
     }
-    String reason =
-        "no built-in model has the operations "
-            + String.join(", ", recognition.functions())
-            + " with these values";
+    String reason = describeMissingModel(recognition);
     return unknownResult(
         FALLBACK_CHECKER_NAME, reason, EMPTY_OBJECT.with(CANDIDATES, EMPTY_OBJECT));
   }
@@ -222,16 +180,14 @@ public final class CombinedVerdict {
 
     private final Checker strictSerializabilityChecker;
     private final Checker sessionSerializabilityChecker;
-    private final Checker linearizabilityChecker;
+    private final boolean showsOrder;
 
     RegisterTransactionChecker(boolean showsOrder) {
       strictSerializabilityChecker =
           transactionChecker(Workload.WR, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
       sessionSerializabilityChecker =
           transactionChecker(Workload.WR, ConsistencyModel.STRONG_SESSION_SERIALIZABLE, showsOrder);
-      LinearizabilityChecker search =
-          new LinearizabilityChecker(Models.named("multi-register").orElseThrow());
-      linearizabilityChecker = showsOrder ? search.withOrder() : search;
+      this.showsOrder = showsOrder;
     }
 
     @Override
@@ -258,8 +214,19 @@ public final class CombinedVerdict {
       if (!hasProblems(result)) {
         return result;
       }
-      CheckResult searched = linearizabilityChecker.check(recording, budget);
-      return searched.verdict() instanceof Verdict.Unknown ? result : searched;
+      CheckResult searched =
+          of(
+              new Recognition(ModelTable.MULTI_REGISTERS, new TreeSet<>()),
+              budget,
+              (candidate, remaining) -> {
+                LinearizabilityChecker search =
+                    new LinearizabilityChecker(Models.named(candidate.name()).orElseThrow());
+                return (showsOrder ? search.withOrder() : search).check(recording, remaining);
+              });
+      return searched.verdict() instanceof Verdict.Unknown
+              && !searched.details().members().containsKey(CANDIDATES)
+          ? result
+          : searched;
     }
 
     /**

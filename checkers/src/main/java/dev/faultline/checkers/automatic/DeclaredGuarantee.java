@@ -3,8 +3,9 @@ package dev.faultline.checkers.automatic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -124,13 +125,24 @@ public record DeclaredGuarantee(String workload, List<String> models) {
   }
 
   /**
-   * Returns the models that fit {@code history}, reduced to the declared one if that is among them.
+   * Returns the model that the mapping of {@code history} declares. Otherwise returns those of its
+   * function names, reduced to the one in the log if that is among them.
    *
    * @throws IllegalArgumentException if the history has transactions and their model is unknown
    */
   public Recognition recognise(History history) {
+    String declared = history.declaredModel().orElse("");
+    if (!declared.isEmpty() && Workload.named(declared).isEmpty()) {
+      return Models.named(declared)
+          .<Candidate>map(unused -> new Candidate.Linearizable(declared, "declared"))
+          .or(() ->
+              SpecialModels.named(declared)
+                  .map(each -> new Candidate.WithChecker(each, "declared")))
+          .map(Recognition::of)
+          .orElseGet(() -> ModelTable.recognise(history));
+    }
     Optional<Workload> transactions =
-        models.isEmpty() ? Optional.empty() : Recogniser.workloadOf(history);
+        models.isEmpty() ? Optional.empty() : ModelTable.workloadOf(history);
     if (transactions.isPresent()
         && !consistencyModels().equals(TransactionOptions.standard().models())) {
       return Recognition.of(
@@ -146,7 +158,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
                       TransactionOptions.EXAMPLES)),
               "declared in " + LOG));
     }
-    Recognition all = Recogniser.recognise(history);
+    Recognition all = ModelTable.recognise(history);
     String model = workload.equals("g-counter") ? "pn-counter" : workload;
     // Only Maelstrom's eventually consistent workloads name a model. Jepsen's "set" or "queue"
     // does not identify the guarantee that the test expects.

@@ -1,5 +1,5 @@
 /**
- * Checks a history for which no model was specified, against every model that fits its operations.
+ * Checks a history for which no model was specified, against every model of its function names.
  *
  * <p>Tested by {@code AutomaticCheckerTest} and {@code ForeignHistoriesTest}.
  */

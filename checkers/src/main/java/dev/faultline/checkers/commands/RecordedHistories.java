@@ -5,13 +5,13 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.HistoryFile;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.ClientHistories;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.logs.LogFiles;
@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * models.
  */
 final class RecordedHistories {
+
+  /** Added to the name of a history, this gives the name of its mapping. */
+  private static final String MAPPING_SUFFIX = ".map.yaml";
 
   private static final String NO_KEY = "";
   private static final int MAX_EVIDENCE_OPERATIONS = 100;
@@ -96,11 +99,17 @@ final class RecordedHistories {
   }
 
   private void readAndGroupBySharedKeys(Path file) throws IOException {
+    if (file.toString().endsWith(MAPPING_SUFFIX)) {
+      return;
+    }
     if (Files.size(file) == 0) {
       emptyFiles.add(file);
       return;
     }
-    History history = HistoryImport.read(file, Optional.empty());
+    Path mapping = file.resolveSibling(file.getFileName() + MAPPING_SUFFIX);
+    History history =
+        (Files.exists(mapping) ? HistoryFile.open(file, mapping) : HistoryFile.open(file))
+            .history();
     Group joined = new Group(new TreeMap<>(Map.of(file, history)), keysOf(history));
     for (Iterator<Group> others = groups.iterator(); others.hasNext(); ) {
       Group other = others.next();
@@ -153,7 +162,9 @@ final class RecordedHistories {
         group.files.firstKey().getFileName()
             + (others == 0 ? "" : " and " + Plurals.of(others, "other file"));
     History history =
-        others == 0 ? group.files.firstEntry().getValue() : ClientHistories.merge(group.files);
+        others == 0
+            ? group.files.firstEntry().getValue()
+            : ClientHistories.merge(group.files, Optional.empty());
     CheckResult result = check(history);
     if (result.verdict() instanceof Verdict.Unknown(String reason)) {
       unknownReasons.add(name + ": " + reason);

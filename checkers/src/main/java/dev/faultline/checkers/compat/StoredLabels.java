@@ -30,8 +30,7 @@ public final class StoredLabels {
       case "Outcome.FAILED" -> "broken";
       case "Outcome.GUIDANCE" -> "nearer";
       case "Outcome.DECLARED" -> "expected";
-      case "EventMember.RESULT" -> "answer";
-      case "EventMember.IGNORED" -> "nothing";
+
       case "Outcome.SETUP_COMPLETE" -> "setup_complete";
       case "LogAnomaly.EXITED" -> "exited unasked";
       case "LogAnomaly.INTERNAL_ERROR" -> "answered a request with an internal error";

@@ -4,7 +4,6 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.eventual.EventualChecker.StateTracker;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import java.math.BigInteger;
@@ -180,7 +179,7 @@ final class CounterTracker extends StateTracker {
 
   /** Returns the result of a read. Null, which an untouched counter may return, counts as 0. */
   private long value(int event) {
-    return switch (StructuredValues.unwrapped(history.value(event))) {
+    return switch (history.value(event)) {
       case Json.Int(long value) -> value;
       case Json.Null unused -> 0;
       default -> {

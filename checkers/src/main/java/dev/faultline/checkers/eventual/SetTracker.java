@@ -4,7 +4,6 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.eventual.EventualChecker.StateTracker;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.HashSet;
@@ -88,7 +87,7 @@ final class SetTracker extends StateTracker {
   }
 
   private List<Json> elementsReadOrMarkUnsupported(int event) {
-    return switch (StructuredValues.unwrapped(history.value(event))) {
+    return switch (history.value(event)) {
       case Json.Array(List<Json> values) -> values;
       case Json.Null unused -> List.of();
       default -> {

@@ -48,12 +48,6 @@ final class Ambiguities {
     }
   }
 
-  /** Replaces what was collected, because unrecognized members are its likely cause. */
-  void replaceWith(Doubt unrecognized) {
-    strongest = unrecognized;
-    uncheckedCount = 0;
-  }
-
   /** Returns the doubt that rules out the most verdicts, if there is any. */
   Optional<Doubt> strongest() {
     if (uncheckedCount == 0) {

@@ -1,6 +1,5 @@
 package dev.faultline.checkers.history;
 
-import dev.faultline.checkers.history.OperationRecords.EventPair;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,10 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
 
   private static final String CAS = "cas";
   private static final Pattern NUMBER = Pattern.compile("0|-?[1-9]\\d{0,17}");
-  private static final List<String> NULL_LITERALS = List.of("", "nil", "null", "<nil>");
+
+  /** Without quotes, these mean no value. So does the empty string. */
+  private static final List<String> NULL_LITERALS = List.of("nil", "null", "<nil>");
+
   private static final List<String> SUCCESS_RESULTS = List.of("ok", "true");
   private static final List<String> FAILURE_RESULTS =
       List.of("fail", "false", "errversion", "errnokey");
@@ -100,7 +102,8 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
         return null;
       }
       String quoted = value.group("single") == null ? value.group("twice") : value.group("single");
-      values.add(quoted == null ? value.group("bare") : quoted);
+      String bare = value.group("bare");
+      values.add(quoted != null ? quoted : NULL_LITERALS.contains(bare) ? "" : bare);
     }
     return values;
   }
@@ -199,7 +202,6 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     if (!allValuesAreStrings && NUMBER.matcher(text).matches()) {
       return Json.of(Long.parseLong(text));
     }
-    boolean isNull = NULL_LITERALS.contains(text);
-    return isNull && !allValuesAreStrings ? Json.NULL : Json.of(isNull ? "" : text);
+    return text.isEmpty() && !allValuesAreStrings ? Json.NULL : Json.of(text);
   }
 }

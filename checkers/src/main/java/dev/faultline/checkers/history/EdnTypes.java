@@ -4,7 +4,9 @@ import dev.faultline.checkers.edn.EdnReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.json.SyntaxException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,34 +26,54 @@ final class EdnTypes {
 
   private static final Set<String> REGISTER_FUNCTIONS = Set.of("read", "write", "cas");
 
+  private static final String TUPLE_TAG = "jepsen.independent.Tuple";
+
+  /** The members that checkers read. Invalid EDN literals are tolerated in all others. */
+  private static final List<String> CHECKED_MEMBERS =
+      List.of("process", "type", "f", "key", "value", "time");
+
   private final Ambiguities ambiguities;
-  private final Map<String, EventMember> meaningByName;
   private final Seen seenKeys = new Seen();
   private final Seen seenValues = new Seen();
   private boolean isRegister = true;
 
-  EdnTypes(FieldMapping mapping, Ambiguities ambiguities) {
+  EdnTypes(Ambiguities ambiguities) {
     this.ambiguities = ambiguities;
-    this.meaningByName = new HashMap<>(mapping.meanings());
   }
 
-  /** Adds the keys and values of a client's event, which {@code edn} has just read. */
-  void addEvent(Event event, Map<String, Json> members, EdnReader edn) {
-    boolean isInvocation = event.type() == EventType.INVOKE;
-    isRegister = isRegister && REGISTER_FUNCTIONS.contains(Synonyms.canonical(event.f()));
-    members.forEach((name, value) -> {
-      EventMember meaning = meaningByName.computeIfAbsent(name, EdnTypes::meaningOf);
-      if (EventMember.KEYS_AND_VALUES.contains(meaning)) {
-        (meaning == EventMember.KEY ? seenKeys : seenValues).add(value, isInvocation, edn);
+  /**
+   * Examines an event that {@code edn} has just read. Returns it, with the key of a tagged tuple as
+   * a member of its own.
+   *
+   * @param literalErrors the errors for invalid EDN literals, by member name
+   * @throws SyntaxException if a member that checkers read has an invalid literal
+   */
+  Map<String, Json> checked(
+      Map<String, Json> event, EdnReader edn, Map<String, SyntaxException> literalErrors) {
+    if (event.get("process") instanceof Json.Text(String name)
+        && name.contains(HistoryLines.NEMESIS)) {
+      return event;
+    }
+    literalErrors.forEach((name, error) -> {
+      if (CHECKED_MEMBERS.contains(name)) {
+        throw error;
       }
     });
-  }
-
-  private static EventMember meaningOf(String name) {
-    return EventMember.KEYS_AND_VALUES.stream()
-        .filter(member -> member.rank(name) >= 0)
-        .findFirst()
-        .orElse(EventMember.IGNORED);
+    boolean isInvocation =
+        event.get("type") instanceof Json.Text(var type) && type.equals("invoke");
+    isRegister =
+        isRegister
+            && event.get("f") instanceof Json.Text(String f)
+            && REGISTER_FUNCTIONS.contains(Synonyms.canonical(f));
+    Json value = event.getOrDefault("value", Json.NULL);
+    seenKeys.add(event.getOrDefault("key", Json.NULL), isInvocation, edn);
+    seenValues.add(value, isInvocation, edn);
+    if (!edn.hasTag(TUPLE_TAG) || !IndependentKeys.isPair(value)) {
+      return event;
+    }
+    Map<String, Json> keyed = new LinkedHashMap<>(event);
+    keyed.put(IndependentKeys.EXPLICIT_KEY, Members.elements(value).getFirst());
+    return keyed;
   }
 
   /** The keys or the values that have occurred so far. */
@@ -88,7 +110,7 @@ final class EdnTypes {
     private void addForm(Json value, boolean isArgument, String form) {
       // A set that was read often has the elements of an earlier key-value pair or batch.
       boolean mayBeCollected = !isArgument && !isRegister && form.equals(EdnReader.SET);
-      if (mayBeCollected || form.equals("#" + EdnEvents.TUPLE_TAG)) {
+      if (mayBeCollected || form.equals("#" + TUPLE_TAG)) {
         return;
       }
       String first =

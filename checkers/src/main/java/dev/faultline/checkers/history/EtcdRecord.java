@@ -5,12 +5,15 @@ import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
-import dev.faultline.checkers.history.OperationRecords.EventPair;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.mapping.Mapping;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -53,19 +56,48 @@ public final class EtcdRecord {
    * Creates a converter. {@code isIgnored} accepts the names of members that the user declared
    * irrelevant.
    */
-  EtcdRecord(Ambiguities ambiguities, Predicate<String> isIgnored) {
+  private EtcdRecord(Ambiguities ambiguities, Predicate<String> isIgnored) {
     this.ambiguities = ambiguities;
     this.isIgnored = isIgnored;
   }
 
-  static boolean isRequest(Json input) {
-    return input instanceof Json.Obj(Map<String, Json> members)
+  /** Reads the operations of a report, which are Porcupine's records with etcd's types. */
+  static History read(Rows rows, Mapping mapping, Optional<EventOrder> order) throws IOException {
+    EtcdRecord etcd = new EtcdRecord(rows.ambiguities, mapping.fields()::contains);
+    OperationTimeline timeline = new OperationTimeline();
+    for (Map<String, Json> row = rows.next(); row != null; row = rows.next()) {
+      Json record = new Json.Obj(row);
+      long call = number(record, "Call");
+      long end = number(record, "Return");
+      if (!isRecord(row) || (end > 0 && end < call)) {
+        throw rows.malformed(
+            new IllegalHistoryException(
+                "Input",
+                "this is not an operation of etcd's robustness tests",
+                "expected a request as Input, and a Call that is not after its Return"));
+      }
+      EventPair pair = etcd.toEvents(member(record, "Input"), member(record, "Output"));
+      if (pair != null) {
+        timeline.add(
+            member(record, "ClientId"),
+            call,
+            end <= 0 ? OperationTimeline.NEVER : end,
+            pair.invocation().value(),
+            pair.completion());
+      }
+    }
+    return timeline.build(order, rows.isTruncated(), rows.ambiguities);
+  }
+
+  static boolean isRecord(Map<String, Json> row) {
+    return row.get("Call") instanceof Json.Int
+        && row.get("Input") instanceof Json.Obj(Map<String, Json> members)
         && members.get("Type") instanceof Json.Text
         && REQUEST_MEMBERS.stream().anyMatch(members::containsKey);
   }
 
   /** Converts one operation, or returns null if the model has no use for it. */
-  @Nullable EventPair toEvents(Json request, Json response) {
+  private @Nullable EventPair toEvents(Json request, Json response) {
     reportUnknownMembers(request);
     reportUnknownMembers(response);
     requests.clear();
@@ -203,7 +235,7 @@ public final class EtcdRecord {
     Json start = Json.of(text(range, "Start"));
     Json.Obj query = new Json.Obj(Map.of("start", start));
     for (String name : List.of("End", "Limit", "Revision")) {
-      if (!StructuredValues.isZero(member(range, name))) {
+      if (!Members.isZero(member(range, name))) {
         query = query.with(name.toLowerCase(Locale.ROOT), member(range, name));
       }
     }
@@ -278,9 +310,9 @@ public final class EtcdRecord {
       members.forEach((name, content) -> {
         if (KNOWN_MEMBERS.contains(name)) {
           reportUnknownMembers(content);
-        } else if (!StructuredValues.isZero(content) && !isIgnored.test(name)) {
+        } else if (!Members.isZero(content) && !isIgnored.test(name)) {
           ambiguities.addUnchecked(
-              "the member \"%s\" of an etcd operation; ignore it with --member %s=nothing"
+              "the member \"%s\" of an etcd operation; list .%s under ignore in a mapping"
                   .formatted(name, name));
         }
       });

@@ -70,10 +70,6 @@ public record Event(
     return new Event(timeNanos, newProcess, type, f, key, value, node, error, meta);
   }
 
-  Event by(int newProcess, long newTimeNanos) {
-    return new Event(newTimeNanos, newProcess, type, f, key, value, node, error, meta);
-  }
-
   Event withValue(Json newValue) {
     return new Event(timeNanos, process, type, f, key, newValue, node, error, meta);
   }

@@ -84,6 +84,14 @@ public interface History {
     return Optional.empty();
   }
 
+  /**
+   * Returns the name of the model that the mapping of this history declares. It is the empty string
+   * if the mapping declares none, and its function names are not Jepsen's.
+   */
+  default Optional<String> declaredModel() {
+    return Optional.empty();
+  }
+
   /** Returns an ambiguity in the input that may affect the verdict. Usually empty. */
   default Optional<Doubt> doubt() {
     return Optional.empty();

@@ -44,8 +44,7 @@ public final class HistoryBuilder {
 
   private final List<Kind> kinds = new ArrayList<>();
   private @Nullable Origin origin;
-  private boolean hasStatedTimeUnit;
-  private FractionalTimes fractionalTimes = new FractionalTimes();
+  private Optional<String> declaredModel = Optional.empty();
   private final ValuePool values = new ValuePool();
   private final ErrorsAndMeta errorsAndMeta = new ErrorsAndMeta(values);
 
@@ -161,10 +160,8 @@ public final class HistoryBuilder {
     }
   }
 
-  /** Returns false for null and for mere acknowledgements, such as a boolean or "ok". */
   private static boolean isArgument(Json value) {
-    return !(value instanceof Json.Null || value instanceof Json.Bool)
-        && !(value instanceof Json.Text(String text) && text.equalsIgnoreCase("ok"));
+    return !(value instanceof Json.Null || value instanceof Json.Bool);
   }
 
   /**
@@ -272,42 +269,18 @@ public final class HistoryBuilder {
   /**
    * Completes the import of {@code history}, which this class has built, before it is published.
    */
-  static void setOrigin(History history, Origin origin) {
-    ((Columns) history).builder().origin = origin;
-    history.otherOrder().ifPresent(other -> setOrigin(other.history(), origin));
-  }
-
-  /** Applies the unit that the file of {@code history} states, before the history is published. */
-  static void setTimeUnit(History history, long nanosPerUnit) {
-    if (history.size() > 0) {
-      Columns columns = (Columns) history;
-      columns.scale =
-          columns.scale.withUnit(
-              nanosPerUnit,
-              columns.builder().earliestTime(),
-              recordedTime(history, history.size() - 1));
-      columns.builder().hasStatedTimeUnit = true;
-    }
-    history.otherOrder().ifPresent(other -> setTimeUnit(other.history(), nanosPerUnit));
-  }
-
-  /** Returns the nanoseconds per unit of the times of {@code history} if stated, or else 0. */
-  static long statedTimeUnit(History history) {
+  static void setOrigin(History history, Origin origin, Optional<String> declaredModel) {
     Columns columns = (Columns) history;
-    return columns.builder().hasStatedTimeUnit ? columns.scale.toNanos() : 0;
+    columns.builder().origin = origin;
+    columns.builder().declaredModel = declaredModel;
+    if (origin.hasFractionalTimes() && history.size() > 0) {
+      columns.scale = TimeScale.ofNanos(columns.builder().earliestTime());
+    }
+    history.otherOrder().ifPresent(other -> setOrigin(other.history(), origin, declaredModel));
   }
 
   static TimeScale timeScale(History history) {
     return ((Columns) history).scale;
-  }
-
-  /** Keeps the exact times of {@code history}, for merging it with those of other files. */
-  static void setFractionalTimes(History history, FractionalTimes times) {
-    ((Columns) history).builder().fractionalTimes = times;
-  }
-
-  static FractionalTimes fractionalTimes(History history) {
-    return ((Columns) history).builder().fractionalTimes;
   }
 
   private final class Columns implements History {
@@ -371,6 +344,11 @@ public final class HistoryBuilder {
     @Override
     public Optional<Origin> origin() {
       return Optional.ofNullable(origin);
+    }
+
+    @Override
+    public Optional<String> declaredModel() {
+      return declaredModel;
     }
 
     @Override

@@ -14,13 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes histories to files. */
 public final class HistoryExport {
 
-  /** The member that states whether the database starts empty, if the format implies otherwise. */
+  /** The member with which an export states that the database starts empty. */
   static final String STARTS_EMPTY = "faultline/empty";
 
   private HistoryExport() {}
@@ -84,7 +83,7 @@ public final class HistoryExport {
         out.append(line);
       }
       if (format == HistoryFormat.NDJSON) {
-        if (startsEmpty(history) && hasTransactions(history)) {
+        if (startsEmpty(history)) {
           out.append("{\"" + STARTS_EMPTY + "\":true}\n");
         }
         out.append(doubt.map(Ambiguities::toLine).orElse(""));
@@ -101,14 +100,6 @@ public final class HistoryExport {
 
   private static boolean startsEmpty(History history) {
     return history.origin().filter(Origin::startsEmpty).isPresent();
-  }
-
-  /** Only the check of transactions depends on {@link #startsEmpty}. */
-  private static boolean hasTransactions(History history) {
-    return IntStream.range(0, history.size())
-        .anyMatch(i ->
-            history.value(i) instanceof Json.Array(List<Json> values)
-                && values.stream().anyMatch(EdnLines::isMicroOperation));
   }
 
   /**
@@ -144,11 +135,19 @@ public final class HistoryExport {
           allKeyed &= key != null;
           anyKeyed |= key != null;
           Json value = history.value(i);
-          detector.observeEvent(
-              history.process(i),
-              history.type(i),
-              history.f(i),
-              key == null ? value : Json.array(Json.of(key), value));
+          Json exported = key == null ? value : Json.array(Json.of(key), value);
+          detector.observe(
+              new Event(
+                  0,
+                  history.process(i),
+                  history.type(i),
+                  history.f(i),
+                  null,
+                  exported,
+                  null,
+                  null,
+                  null),
+              /* statesKey= */ false);
         }
       }
       return anyKeyed ? !allKeyed || !detector.isDetected() : detector.isDetected();
@@ -183,7 +182,7 @@ public final class HistoryExport {
       }
       if (withKey && !event.isNemesis()) {
         EdnWriter.append(
-            out.append(", :").append(EdnEvents.EXPLICIT_KEY).append(' '),
+            out.append(", :").append(IndependentKeys.EXPLICIT_KEY).append(' '),
             key == null ? Json.NULL : Json.of(key));
       }
       if (event.node() != null) {
@@ -203,8 +202,8 @@ public final class HistoryExport {
         JsonWriter.appendString(out.append(", :" + Ambiguities.MEMBER + " "), doubt.get().what());
         out.append(", :" + Ambiguities.AFFECTS_VALID + " ").append(doubt.get().ofValid());
       }
-      if (index == history.size() - 1 && !startsEmpty(history) && hasTransactions(history)) {
-        out.append(", :" + STARTS_EMPTY + " false");
+      if (index == history.size() - 1 && startsEmpty(history)) {
+        out.append(", :" + STARTS_EMPTY + " true");
       }
       out.append("}\n");
     }

@@ -3,8 +3,7 @@ package dev.faultline.checkers.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.json.SyntaxException;
+import dev.faultline.checkers.mapping.Mapping;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,11 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -62,23 +61,40 @@ public final class HistoryFolder {
     return operations.isEmpty() ? perClientFiles(folder) : operations;
   }
 
-  /**
-   * Combines the history files of one directory into a single stream.
-   *
-   * @throws HistoryFormatException if the files cannot be merged
-   */
-  public static InputStream openMerged(
-      List<Path> files, Optional<EventOrder> order, FieldMapping memberMapping) throws IOException {
+  /** Returns whether the files of a directory are parts of one text, and not one per client. */
+  public static boolean areParts(List<Path> files) throws IOException {
     Path first = files.getFirst();
-    if (!first.endsWith(ETCD_OPERATIONS_FILE) && !KafkaToolOutput.matchesFile(first)) {
-      return ClientHistories.of(files, order, memberMapping, reportIgnoredHistories(files));
-    }
+    return first.endsWith(ETCD_OPERATIONS_FILE) || KafkaToolOutput.matchesFile(first);
+  }
+
+  /** Joins files that {@linkplain #areParts are parts} of one text. */
+  public static InputStream openJoined(List<Path> files) throws IOException {
     List<InputStream> parts = new ArrayList<>();
     for (Path file : files) {
       parts.add(Files.newInputStream(file));
       parts.add(new ByteArrayInputStream(new byte[] {'\n'}));
     }
     return new SequenceInputStream(Collections.enumeration(parts));
+  }
+
+  /**
+   * Reads and merges one file per client.
+   *
+   * @throws HistoryFormatException if the files cannot be merged
+   */
+  public static History readClients(
+      List<Path> files, Optional<HistoryFormat> format, Optional<EventOrder> order, Mapping mapping)
+      throws IOException {
+    Ambiguities ambiguities = reportIgnoredHistories(files);
+    Map<Path, History> histories = new LinkedHashMap<>();
+    for (Path file : files) {
+      History history = HistoryImport.read(file, format, order, mapping);
+      histories.put(file, history);
+      if (history.isCutOff()) {
+        ambiguities.add(Ambiguities.TRUNCATED);
+      }
+    }
+    return ClientHistories.merge(histories, ambiguities.strongest());
   }
 
   /**
@@ -103,11 +119,10 @@ public final class HistoryFolder {
             .add(file);
       }
     }
-    byNamePattern
-        .values()
-        .removeIf(group ->
-            group.size() < 2
-                || !contentStartMatches(group.getFirst(), HistoryFormat::containsEvent));
+    byNamePattern.values().removeIf(group -> group.size() < 2);
+    if (byNamePattern.size() > 1) {
+      byNamePattern.values().removeIf(group -> !hasEvents(group.getFirst()));
+    }
     return byNamePattern.size() == 1 ? byNamePattern.values().iterator().next() : kafkaOutputs;
   }
 
@@ -122,7 +137,7 @@ public final class HistoryFolder {
           .filter(file ->
               file.toString().endsWith(extension)
                   && !files.contains(file)
-                  && contentStartMatches(file, HistoryFormat::containsCall))
+                  && (hasEvents(file) || extension.endsWith("sv")))
           .sorted()
           .forEach(file ->
               ambiguities.addUnchecked(
@@ -135,9 +150,9 @@ public final class HistoryFolder {
     return file.toFile().length() > 0;
   }
 
-  private static boolean contentStartMatches(Path file, Predicate<String> test) {
+  private static boolean hasEvents(Path file) {
     try (HistoryInput in = HistoryInput.open(file)) {
-      return test.test(new String(in.readNBytes(SNIFF_BYTES), UTF_8));
+      return HistoryFormat.containsEvent(new String(in.readNBytes(SNIFF_BYTES), UTF_8));
     } catch (IOException unused) {
       return false;
     }
@@ -158,16 +173,13 @@ public final class HistoryFolder {
    */
   public static List<Json> readObjects(Path file) throws IOException {
     List<Json> all = new ArrayList<>();
-    try (HistoryInput in = HistoryReader.open(file)) {
-      LineInput objects = new LineInput(in);
-      while (objects.nextObject(file)) {
-        all.add(JsonReader.parse(objects.bytes(), 0, objects.length()));
+    try (Rows rows = Rows.open(file, HistoryFormat.JSON, Mapping.NONE)) {
+      for (Map<String, Json> row = rows.next(); row != null; row = rows.next()) {
+        all.add(new Json.Obj(row));
       }
-      if (objects.isTruncated() || in.isTruncated()) {
+      if (rows.isTruncated()) {
         throw new HistoryFormatException(file, "the file is truncated", "copy it again");
       }
-    } catch (SyntaxException e) {
-      throw new HistoryFormatException(file, e.problem(), "expected JSON objects");
     }
     return all;
   }

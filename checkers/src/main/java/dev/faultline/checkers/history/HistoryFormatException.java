@@ -11,6 +11,8 @@ public final class HistoryFormatException extends IOException {
 
   private static final long serialVersionUID = 1L;
 
+  private boolean needsMapping;
+
   /**
    * Creates an exception for a position in the file.
    *
@@ -24,5 +26,15 @@ public final class HistoryFormatException extends IOException {
   /** Creates an exception for the file as a whole. */
   HistoryFormatException(Path file, String problem, String remedy) {
     super("%s: %s; %s".formatted(file, problem, remedy));
+  }
+
+  HistoryFormatException needingMapping(boolean isUnknownLayout) {
+    needsMapping = isUnknownLayout;
+    return this;
+  }
+
+  /** Returns whether the file has an unknown layout, for which {@link MappingProposal} helps. */
+  public boolean needsMapping() {
+    return needsMapping;
   }
 }

@@ -2,24 +2,18 @@ package dev.faultline.checkers.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.faultline.checkers.edn.EdnReader;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.SyntaxException;
-import java.io.BufferedReader;
+import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads histories in any supported format, plain or gzipped. The format is detected from the
@@ -28,12 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryImport {
 
   private static final int FORMAT_DETECTION_BYTES = 1 << 14;
-  private static final int BUFFER_BYTES = 1 << 16;
 
-  /** Matches a header that declares an initial value other than an empty one. */
-  private static final Pattern INITIAL_VALUE =
-      Pattern.compile(
-          "\\s*\\{[^\\[{]*?\"((?i)init(ial)?_?(value|state)?)\"\\s*:\\s*+(?!0\\b|null|\"\"|\\{}|\\[])");
+  /** The number of rows whose field names show whether a file has a known layout. */
+  private static final int SAMPLE_ROWS = 200;
 
   private HistoryImport() {}
 
@@ -59,57 +50,29 @@ public final class HistoryImport {
    */
   public static History read(Path file, Optional<HistoryFormat> format, Optional<EventOrder> order)
       throws IOException {
-    return read(file, format, order, Map.of());
+    return read(file, format, order, Mapping.NONE);
   }
 
-  /**
-   * Reads {@code file}, using {@code memberMapping} to map custom member names to their meanings.
-   *
-   * @throws HistoryFormatException if the content is not a history
-   * @throws HistoryTooLargeException if the history does not fit in memory
-   */
+  /** Reads {@code file}, with the user's declarations about its rows. */
   public static History read(
-      Path file,
-      Optional<HistoryFormat> format,
-      Optional<EventOrder> order,
-      Map<String, EventMember> memberMapping)
-      throws IOException {
-    return read(file, format, order, new FieldMapping(memberMapping, Map.of(), false));
-  }
-
-  /** Reads {@code file}, with the user's declarations about its fields. */
-  public static History read(
-      Path file, Optional<HistoryFormat> format, Optional<EventOrder> order, FieldMapping mapping)
+      Path file, Optional<HistoryFormat> format, Optional<EventOrder> order, Mapping mapping)
       throws IOException {
     try {
       HistoryFormat actual = format(file, format);
-      FieldUsage usage = new FieldUsage(mapping);
-      Matcher initial = INITIAL_VALUE.matcher(HistoryInput.untranslatedBeginning(file));
-      usage.initialValueName =
-          initial.lookingAt() && !mapping.meanings().containsKey(initial.group(1))
-              ? initial.group(1)
-              : "";
-      History history = read(file, actual, order, usage);
-      Optional<FieldUsage> again = usage.secondPass();
-      if (again.isPresent()) {
-        usage = again.get();
-        history = read(file, actual, order, usage);
+      if (actual == HistoryFormat.PLUME && !mapping.declares("rows")) {
+        return withOrigin(PlumeHistory.read(file), "", true, mapping.model(), 0);
       }
-      long unit = usage.statedTimeUnit();
-      if (unit > 0) {
-        HistoryBuilder.setTimeUnit(history, unit);
+      Optional<EventOrder> chosen =
+          order.or(() -> mapping.times().order().flatMap(EventOrder::fromLabel));
+      History history;
+      try {
+        history = read(file, actual, chosen, mapping, /* unitOfFractions= */ 0);
+      } catch (Clock.FractionException e) {
+        history = read(file, actual, chosen, mapping, e.nanosPerUnit);
       }
-      String inferredUnit = unit > 0 ? "" : HistoryBuilder.timeScale(history).describeUnit();
-      HistoryBuilder.setOrigin(
-          history,
-          new Origin(
-              Stream.of(usage.describe(), inferredUnit)
-                  .filter(part -> !part.isEmpty())
-                  .collect(Collectors.joining("; ")),
-              usage.startsEmpty.orElse(
-                  actual == HistoryFormat.EDN || actual == HistoryFormat.JEPSEN_LOG),
-              usage.hasFractionalTimes));
-      HistoryBuilder.setFractionalTimes(history, usage.fractionalTimes);
+      if (mapping.declares("key") && history.size() > 0 && history.keyCount() == 1) {
+        throw new HistoryFormatException(file, "no row has the key", "correct key in the mapping");
+      }
       return history;
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
@@ -117,81 +80,164 @@ public final class HistoryImport {
   }
 
   private static History read(
-      Path file, HistoryFormat format, Optional<EventOrder> order, FieldUsage usage)
+      Path file,
+      HistoryFormat format,
+      Optional<EventOrder> order,
+      Mapping declared,
+      long unitOfFractions)
       throws IOException {
-    boolean namesCallTime = usage.mapping.meanings().containsValue(EventMember.CALL);
-    if (format == HistoryFormat.NDJSON && !namesCallTime) {
-      Optional<History> ordered =
-          order.isEmpty() && usage.mapping.isEmpty()
-              ? HistoryReader.read(file, true, usage)
-              : Optional.empty();
-      return ordered.isPresent()
-              && !IndependentKeys.areEmbeddedIn(ordered.get())
-              && !EqualTimes.isCauseOf(ordered.get().doubt().orElse(null))
-          ? ordered.get()
-          : readJson(file, true, order, usage);
+    Mapping mapping = declared;
+    boolean isComplete =
+        mapping.declares("functions")
+            && (mapping.declares("events") || mapping.times().call() != null);
+    List<Map<String, Json>> sample = isComplete ? List.of() : sample(file, format, mapping);
+    if (!sample.isEmpty() && EtcdRecord.isRecord(sample.getFirst()) && !mapping.isVerbatim()) {
+      try (Rows rows = Rows.open(file, format, mapping)) {
+        return withOrigin(EtcdRecord.read(rows, mapping, order), "", false, mapping.model(), 0);
+      }
     }
-    if (format == HistoryFormat.JSON || format == HistoryFormat.NDJSON) {
-      Optional<History> fromRecords = OperationRecords.read(file, order, usage);
-      return fromRecords.isPresent() ? fromRecords.get() : readJson(file, false, order, usage);
+    if (!sample.isEmpty() && sample.stream().allMatch(HistoryImport::isNotAnEvent)) {
+      mapping =
+          mapping.over(
+              BuiltInMappings.of(sample, mapping.isVerbatim())
+                  .orElseThrow(() -> unknownLayoutError(file)));
     }
-    if (format == HistoryFormat.PLUME) {
-      return PlumeHistory.read(file);
+    if (mapping.times().call() != null && mapping.functions().isEmpty()) {
+      throw new HistoryFormatException(file, "its mapping has no functions", "add them");
     }
-    try {
-      return format == HistoryFormat.EDN
-          ? readEdn(file, order, usage)
-          : new JepsenLog(file).read(order);
-    } catch (SyntaxException e) {
-      throw new HistoryFormatException(file, e.line(), e.column(), e.problem(), e.remedyOr(""));
-    } catch (CharacterCodingException unused) {
-      throw HistoryInput.notUtf8(file);
+    long unit = Math.max(unitOfFractions, mapping.times().nanosPerUnit());
+    // The names in another layout say nothing about its model.
+    Optional<String> model =
+        mapping.functions().isEmpty() ? mapping.model() : Optional.of(mapping.model().orElse(""));
+    if (!mapping.hasOperations()) {
+      return readEvents(new EventFile(file, format, mapping, unit), order, model);
+    }
+    try (Rows rows = Rows.open(file, format, mapping)) {
+      History history = MappedOperations.read(rows, mapping, new Clock(unit), order, declared);
+      if (!declared.declares("functions")
+          && !mapping.isVerbatim()
+          && BuiltInMappings.hasOwnResults(history)) {
+        throw unknownLayoutError(file);
+      }
+      return withOrigin(history, "", false, model, unit);
     }
   }
 
-  private static History readJson(
-      Path file, boolean isNdjson, Optional<EventOrder> order, FieldUsage usage)
+  private static HistoryFormatException unknownLayoutError(Path file) {
+    return new HistoryFormatException(
+            file,
+            "its layout is not that of a named format",
+            "declare it in a mapping with functions, and with time or events")
+        .needingMapping(true);
+  }
+
+  private static boolean isNotAnEvent(Map<String, Json> row) {
+    EventFields fields = EventFields.of(row);
+    return fields.eventType() == null && !fields.isOfNemesis() && !fields.hasExportMembers;
+  }
+
+  /** Returns the first rows, up to the first event. */
+  private static List<Map<String, Json>> sample(Path file, HistoryFormat format, Mapping mapping)
       throws IOException {
-    List<LocatedEvent> events = new ArrayList<>();
+    List<Map<String, Json>> sample = new ArrayList<>();
+    try (Rows rows = Rows.open(file, format, mapping)) {
+      for (Map<String, Json> row = rows.next(); row != null; row = rows.next()) {
+        Map<String, Json> fields = new LinkedHashMap<>(row);
+        rows.columns().forEach(name -> fields.putIfAbsent(name, Json.NULL));
+        sample.add(fields);
+        if (sample.size() == SAMPLE_ROWS || !isNotAnEvent(row)) {
+          break;
+        }
+      }
+    }
+    return sample;
+  }
+
+  private static History readEvents(
+      EventFile source, Optional<EventOrder> order, Optional<String> model) throws IOException {
+    HistoryBuilder builder = new HistoryBuilder();
     EventFile.Summary summary =
-        EventFile.read(
-                file,
-                isNdjson,
-                false,
-                usage,
-                (unused, event, input) ->
-                    events.add(new LocatedEvent(event, input.line(), input.column())))
-            .orElseThrow();
+        order.isPresent()
+            ? null
+            : source
+                .read(/* requiresPlain= */ true, (unused, event, unused2) -> builder.append(event))
+                .orElse(null);
+    History history;
+    if (summary != null
+        && !summary.hasPartialTimes()
+        && !summary.embedsKeys()
+        && !EqualTimes.isCauseOf(summary.ambiguity())) {
+      history =
+          builder.build(summary.isTruncated(), null, summary.processNames(), summary.ambiguity());
+    } else {
+      List<LocatedEvent> events = new ArrayList<>();
+      summary =
+          source
+              .read(
+                  /* requiresPlain= */ false,
+                  (unused, event, rows) ->
+                      events.add(new LocatedEvent(event, rows.line(), rows.column())))
+              .orElseThrow();
+      history = resolve(source.file(), events, summary, order);
+    }
+    String ignored =
+        summary.ignored().isEmpty() ? "" : "ignored: " + String.join(", ", summary.ignored());
+    return withOrigin(history, ignored, summary.startsEmpty(), model, source.nanosPerUnit());
+  }
+
+  /** Builds a history whose order or keys become clear only from all its events. */
+  private static History resolve(
+      Path file, List<LocatedEvent> events, EventFile.Summary summary, Optional<EventOrder> order)
+      throws HistoryFormatException {
+    Ambiguities ambiguities = new Ambiguities();
+    Optional.ofNullable(summary.ambiguity()).ifPresent(ambiguities::add);
     if (summary.hasPartialTimes()) {
       events.replaceAll(LocatedEvent::withoutTime);
     }
-    return ofJson(
-        file, events, summary.isTruncated(), summary.processNames(), summary.ambiguity(), order);
+    if (summary.embedsKeys()) {
+      JsonKeys keys = new JsonKeys(ambiguities);
+      events.replaceAll(
+          each -> each.event().isNemesis() ? each : each.withExtractedKey(keys::name));
+    }
+    return new EventOrderResolver(
+            file,
+            events,
+            summary.isTruncated(),
+            summary.processNames(),
+            ambiguities.strongest().orElse(null))
+        .history(order);
   }
 
-  /**
-   * Builds a history from JSON events, and extracts the keys if the values are {@code [key value]}
-   * pairs.
-   */
-  static History ofJson(
-      Path file,
-      List<LocatedEvent> events,
-      boolean truncated,
-      Map<Integer, String> processNames,
-      @Nullable Doubt ambiguity,
-      Optional<EventOrder> order)
-      throws HistoryFormatException {
-    History history =
-        new EventOrderResolver(file, events, truncated, processNames, ambiguity).history(order);
-    if (!IndependentKeys.areEmbeddedIn(history)) {
-      return history;
+  /** Shows what the rules of a mapping have made of the operations that did not simply succeed. */
+  private static String describeOutcomes(History history) {
+    long[] counts = new long[2];
+    for (int i = 0; i < history.size(); i++) {
+      if (history.type(i) == EventType.INVOKE) {
+        EventType end =
+            history.counterpart(i) < 0 ? EventType.INFO : history.type(history.counterpart(i));
+        counts[end == EventType.FAIL ? 0 : 1] += end == EventType.OK ? 0 : 1;
+      }
     }
-    Ambiguities ambiguities = new Ambiguities();
-    Optional.ofNullable(ambiguity).ifPresent(ambiguities::add);
-    IndependentKeys.extractKeys(events, new JsonKeys(ambiguities)::name);
-    return new EventOrderResolver(
-            file, events, truncated, processNames, ambiguities.strongest().orElse(null))
-        .history(order);
+    return counts[0] + counts[1] == 0
+        ? ""
+        : String.format(
+            Locale.ROOT, "%,d failed, %,d with an unknown outcome", counts[0], counts[1]);
+  }
+
+  /** Completes the import. The times have been converted unless {@code nanosPerUnit} is 0. */
+  private static History withOrigin(
+      History history,
+      String ignored,
+      boolean startsEmpty,
+      Optional<String> model,
+      long nanosPerUnit) {
+    String unit = nanosPerUnit > 0 ? "" : HistoryBuilder.timeScale(history).describeUnit();
+    String layout =
+        Stream.of(model.isEmpty() ? "" : describeOutcomes(history), ignored, unit)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("; "));
+    HistoryBuilder.setOrigin(history, new Origin(layout, startsEmpty, nanosPerUnit > 0), model);
+    return history;
   }
 
   /**
@@ -211,20 +257,6 @@ public final class HistoryImport {
             && JepsenLog.hasLoggedOperations(file, beginning)
         ? HistoryFormat.JEPSEN_LOG
         : found;
-  }
-
-  private static History readEdn(Path file, Optional<EventOrder> order, FieldUsage usage)
-      throws IOException {
-    try (HistoryInput in = HistoryInput.open(file)) {
-      Reader text = new InputStreamReader(in, UTF_8.newDecoder());
-      EdnReader edn = new EdnReader(new BufferedReader(text, BUFFER_BYTES), new KeyNames());
-      EdnEvents events = new EdnEvents("expected a map with :process, :type, :f and :value", usage);
-      boolean unused = edn.enterSequence();
-      for (Json value = edn.next(); value != null; value = edn.next()) {
-        events.add(value, edn);
-      }
-      return events.build(file, in.isTruncated(), order);
-    }
   }
 
   private static String readBeginningOrThrowIfEmpty(Path file) throws IOException {

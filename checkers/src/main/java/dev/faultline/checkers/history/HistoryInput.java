@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryInput extends FilterInputStream {
 
+  /** The limit for one row, which leaves room to parse it in a heap of 512 MB. */
+  static final int MAX_ROW_MEGABYTES = 64;
+
   private static final int GZIP_BUFFER_BYTES = 1 << 16;
   private static final int GZIP_MAGIC = 0x1f8b;
   private static final String UTF_8_BOM_HEX = "efbbbf";
@@ -72,15 +75,17 @@ public final class HistoryInput extends FilterInputStream {
           MarkdownFences::translate,
           KafkaToolOutput::translate,
           DbcopSessions::translate,
-          PorcupinePage::translate,
-          WrappedEventList::translate,
-          LoggedEvents::translate,
-          OperationTable::translate);
+          PorcupinePage::translate);
 
   private final @Nullable GzipInput gzip;
 
   /** The file that is being read, for error messages. */
   final Path file;
+
+  private boolean isExhausted;
+  private byte lastByte;
+  private long rowLine;
+  private long rowBytes;
 
   private HistoryInput(Path file, InputStream text, @Nullable GzipInput gzip) {
     super(text);
@@ -140,15 +145,19 @@ public final class HistoryInput extends FilterInputStream {
   @Override
   public int read(byte[] into, int start, int length) throws IOException {
     ReadDeadline.check();
-    return super.read(into, start, length);
-  }
-
-  /** Returns the beginning of {@code file} with its header, which a translator may remove. */
-  static String untranslatedBeginning(Path file) throws IOException {
-    try (InputStream raw = openRaw(file);
-        InputStream in = isGzipped(file) ? GzipInput.of(file, raw) : raw) {
-      return new String(in.readNBytes(FIRST_TEXT_BYTES), UTF_8);
+    int count = super.read(into, start, length);
+    isExhausted |= count < 0;
+    lastByte = count > 0 ? into[start + count - 1] : lastByte;
+    rowBytes += count;
+    if (rowLine > 0 && rowBytes > MAX_ROW_MEGABYTES << 20) {
+      throw new HistoryFormatException(
+          file,
+          rowLine,
+          1,
+          "an event from here on exceeds the limit of " + MAX_ROW_MEGABYTES + " MB",
+          "look for a missing quote or bracket");
     }
+    return count;
   }
 
   static boolean isGzipped(Path file) throws IOException {
@@ -164,12 +173,26 @@ public final class HistoryInput extends FilterInputStream {
     return gzip != null && gzip.truncated;
   }
 
-  /**
-   * Returns whether the lines were generated from the rows of a table, so that column positions
-   * differ from the file's.
-   */
-  boolean isTable() {
-    return in instanceof OperationTable;
+  /** Returns whether a read has reached the end of the text. */
+  boolean isExhausted() {
+    return isExhausted;
+  }
+
+  /** Returns the last byte that was read. */
+  byte lastByte() {
+    return lastByte;
+  }
+
+  /** Keeps decoders from reading ahead, which would make this look {@link #isExhausted} early. */
+  @Override
+  public int available() {
+    return 0;
+  }
+
+  /** Limits the bytes that may be read until the next call, for a row after {@code line}. */
+  void startRow(long line) {
+    rowLine = line;
+    rowBytes = 0;
   }
 
   static HistoryFormatException notUtf8(Path file) {

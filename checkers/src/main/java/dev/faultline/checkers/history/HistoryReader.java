@@ -2,7 +2,6 @@ package dev.faultline.checkers.history;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,32 +24,19 @@ public final class HistoryReader {
    */
   public static History read(Path file) throws IOException {
     try {
-      return read(file, false, new FieldUsage(FieldMapping.NONE)).orElseThrow();
+      HistoryBuilder builder = new HistoryBuilder();
+      EventFile.Summary summary =
+          EventFile.ofNative(file)
+              .read(/* requiresPlain= */ false, (unused, event, unused2) -> builder.append(event))
+              .orElseThrow();
+      return builder.build(
+          summary.isTruncated(), null, summary.processNames(), summary.ambiguity());
+    } catch (Clock.FractionException unused) {
+      throw new HistoryFormatException(file, "its times have fractions", "record nanoseconds");
     } catch (OutOfMemoryError e) {
       // The partial history is now unreachable, so there is memory for the exception.
       throw new HistoryTooLargeException(file, e);
     }
-  }
-
-  /**
-   * Reads {@code file}. If {@code requireOrdered} is set, returns empty if timestamps decrease or
-   * only some events have one.
-   */
-  static Optional<History> read(Path file, boolean requireOrdered, FieldUsage usage)
-      throws IOException {
-    HistoryBuilder builder = new HistoryBuilder();
-    return EventFile.read(
-            file,
-            true,
-            requireOrdered,
-            usage,
-            (unused, event, unused2) -> {
-              int unused3 = builder.append(event);
-            })
-        .filter(summary -> !requireOrdered || !summary.hasPartialTimes())
-        .map(summary ->
-            builder.build(
-                summary.isTruncated(), null, summary.processNames(), summary.ambiguity()));
   }
 
   /** Receives the events of a file in order. */
@@ -102,20 +88,13 @@ public final class HistoryReader {
   private static boolean visit(Path file, boolean requireOrdered, EventVisitor visitor)
       throws IOException {
     InvocationMatcher pairing = new InvocationMatcher();
-    FieldUsage usage = new FieldUsage(FieldMapping.NONE);
-    Ambiguities ambiguities = new Ambiguities();
+
     try {
       EventFile.Summary summary =
-          EventFile.read(
-                  file,
-                  true,
+          EventFile.ofNative(file)
+              .read(
                   requireOrdered,
-                  usage,
                   (index, event, unused) -> {
-                    String presumption = PresumedOutcomes.of(event.meta());
-                    if (!presumption.isEmpty()) {
-                      ambiguities.add(new Doubt(presumption, false));
-                    }
                     InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
                     // A completion need not repeat the key.
                     visitor.event(index, event, invoked == null ? event.key() : invoked.key());
@@ -125,19 +104,20 @@ public final class HistoryReader {
         visitor.onTruncated();
       }
       if (summary != null && summary.ambiguity() != null) {
-        ambiguities.add(summary.ambiguity());
+        visitor.onAmbiguity(summary.ambiguity());
       }
-      if (usage.secondPass().isPresent()) {
-        ambiguities.addUnchecked(
-            "flags that can be interpreted only with the whole history in memory");
-      }
-      ambiguities.strongest().ifPresent(visitor::onAmbiguity);
       return summary != null
           && !summary.hasPartialTimes()
-          && ambiguities.strongest().isEmpty()
-          && usage.describe().isEmpty()
-          && usage.startsEmpty.isEmpty()
+          && !summary.embedsKeys()
+          && !summary.startsEmpty()
+          && summary.ambiguity() == null
+          && summary.ignored().isEmpty()
           && summary.scale().equals(TimeScale.NANOS);
+    } catch (Clock.FractionException unused) {
+      if (requireOrdered) {
+        return false;
+      }
+      throw new HistoryFormatException(file, "its times have fractions", "record nanoseconds");
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
     }

@@ -8,12 +8,23 @@ public final class IllegalHistoryException extends RuntimeException {
   private final String member;
   private final String problem;
   private final String remedy;
+  private boolean needsMapping;
 
   IllegalHistoryException(String member, String problem, String remedy) {
     super(problem);
     this.member = member;
     this.problem = problem;
     this.remedy = remedy;
+  }
+
+  /** Marks this as the error of a layout that is unknown, rather than malformed. */
+  IllegalHistoryException needingMapping() {
+    needsMapping = true;
+    return this;
+  }
+
+  boolean needsMapping() {
+    return needsMapping;
   }
 
   public String problem() {

@@ -62,7 +62,7 @@ final class InvocationMatcher {
         throw new IllegalHistoryException(
             "process",
             "process " + event.process() + " completes an operation that it did not invoke",
-            "record the invocation before its completion; for one record per operation, name its times with --member NAME=call,NAME=return");
+            "record the invocation before its completion");
       }
       checkSameOperation(invoked, event);
       pendingByProcess.remove(event.process());
@@ -78,7 +78,7 @@ final class InvocationMatcher {
           "process %s invokes again although its operation of event %s has not completed"
               .formatted(event.process(), invoked.index()),
           "a process may have only one operation in progress; complete the first (with type info if"
-              + " its outcome is unknown), or give both events of each operation the same id");
+              + " its outcome is unknown), or declare in a mapping which field pairs events");
     }
   }
 

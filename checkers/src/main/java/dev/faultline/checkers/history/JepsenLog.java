@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads operations from Jepsen's log output and from its {@code history.txt}. These are the
@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  * operation line with an unknown type is an error, so that a misspelled invocation is not lost. Log
  * timestamps record when a line was written, and are ignored.
  */
-final class JepsenLog {
+final class JepsenLog extends Rows {
 
   private static final String OPERATION_REGEX =
       "(?<process>\\S+)\\s+:(?<type>\\S+)\\s+:?(?<f>\\S+)\\s+(?<value>\\S.*)";
@@ -84,12 +84,16 @@ final class JepsenLog {
       Json.array(Json.of(OperationError.COMPARE_FAILED), Json.of("another value was there"));
   private static final Json TIMED_OUT = Json.array(Json.of("timed-out"), Json.of("no answer"));
 
-  private final Path file;
-  private final EdnEvents events = new EdnEvents("expected a process, or :nemesis");
+  private final LineInput lines;
+  private final EdnTypes types = new EdnTypes(ambiguities);
   private final KeyNames keys = new KeyNames();
+  private boolean isListing;
+  private boolean hasOperations;
+  private int column = 1;
 
-  JepsenLog(Path file) {
-    this.file = file;
+  JepsenLog(HistoryInput in) {
+    super(in);
+    lines = new LineInput(in);
   }
 
   /**
@@ -126,40 +130,43 @@ final class JepsenLog {
     }
   }
 
-  History read(Optional<EventOrder> order) throws IOException {
-    try (HistoryInput in = HistoryReader.open(file)) {
-      LineInput lines = new LineInput(in);
-      boolean isListing = false;
-      boolean truncated = false;
-      // Skip a truncated last line, because its value may be incomplete.
-      while (lines.next() && (lines.isTerminated() || !in.isTruncated())) {
-        String line = stripColors(lines.text().stripTrailing());
-        isListing |= events.isEmpty() && LISTING_START.matcher(line).matches();
-        Matcher matcher = (isListing ? LISTING_LINE : LOG_LINE).matcher(line);
-        if (matcher.matches() && !isOkReadWithoutValue(matcher)) {
-          addOperationLine(matcher, isListing, lines);
-        } else if (ANY_OPERATION.matcher(line).find() || matcher.matches()) {
-          if (lines.isTerminated()) {
-            events
-                .ambiguities()
-                .addUnchecked(
-                    "line "
-                        + lines.line()
-                        + ", an operation that is incomplete or has another layout");
-          } else {
-            truncated = true;
-          }
+  @Override
+  @Nullable Map<String, Json> read() throws IOException {
+    // Skip a truncated last line, because its value may be incomplete.
+    while (lines.next() && (lines.isTerminated() || !in.isTruncated())) {
+      String line = stripColors(lines.text().stripTrailing());
+      isListing |= !hasOperations && LISTING_START.matcher(line).matches();
+      Matcher matcher = (isListing ? LISTING_LINE : LOG_LINE).matcher(line);
+      if (matcher.matches() && !isOkReadWithoutValue(matcher)) {
+        hasOperations = true;
+        return eventOf(matcher);
+      }
+      if (ANY_OPERATION.matcher(line).find() || matcher.matches()) {
+        isTorn = !lines.isTerminated();
+        if (!isTorn) {
+          ambiguities.addUnchecked(
+              "line " + line() + ", an operation that is incomplete or has another layout");
         }
       }
-      if (events.isEmpty()) {
-        throw new SyntaxException(
-            1,
-            1,
-            "the log contains no operations",
-            "expected INFO  jepsen.util - 0 :invoke :read nil");
-      }
-      return events.build(file, truncated || in.isTruncated(), order);
     }
+    if (!hasOperations) {
+      throw new HistoryFormatException(
+              in.file,
+              "the log contains no operations",
+              "expected INFO  jepsen.util - 0 :invoke :read nil, or a mapping")
+          .needingMapping(true);
+    }
+    return null;
+  }
+
+  @Override
+  long line() {
+    return lines.line();
+  }
+
+  @Override
+  int column() {
+    return column;
   }
 
   private static boolean isOkReadWithoutValue(Matcher line) {
@@ -173,12 +180,10 @@ final class JepsenLog {
     return text.indexOf('\u001b') < 0 ? text : COLOUR.matcher(text).replaceAll("");
   }
 
-  private void addOperationLine(Matcher matcher, boolean isHistoryTxtLayout, LineInput line)
-      throws IOException {
+  private Map<String, Json> eventOf(Matcher matcher) throws IOException {
     if (!TYPES.contains(matcher.group("type"))) {
-      throw line.malformed(
-          file,
-          1,
+      throw lines.malformed(
+          in.file,
           matcher.start("type"),
           "unknown type :" + matcher.group("type"),
           "it must be :invoke, :ok, :fail or :info");
@@ -188,7 +193,7 @@ final class JepsenLog {
     String argument = tab < 0 ? value : value.substring(0, tab);
     if (argument.indexOf('\ufffd') >= 0) {
       // Only the value is checked: the error after it may quote raw bytes from a server.
-      throw HistoryInput.notUtf8(file);
+      throw HistoryInput.notUtf8(in.file);
     }
     Map<String, Json> map = new HashMap<>();
     EdnReader edn = new EdnReader(new StringReader(argument), keys);
@@ -196,27 +201,28 @@ final class JepsenLog {
       Json read = edn.next();
       map.put("value", read == null ? Json.NULL : read);
     } catch (SyntaxException e) {
-      throw toFilePosition(line, matcher, e);
+      throw toFilePosition(matcher, e);
     }
     map.put("process", parseEdnOrText(matcher.group("process")));
     map.put("type", Json.of(matcher.group("type")));
     map.put("f", Json.of(matcher.group("f")));
     if (tab >= 0) {
       map.put("error", parseEdnOrText(value.substring(tab).strip()));
-    } else if (!isHistoryTxtLayout && matcher.group("old") != null) {
+    } else if (!isListing && matcher.group("old") != null) {
       applyPorcupineSemantics(map);
     }
     Map<String, SyntaxException> literalErrors = new HashMap<>();
     edn.literalErrors()
         .values()
-        .forEach(error -> literalErrors.putIfAbsent("value", toFilePosition(line, matcher, error)));
-    int column = matcher.start("process") + 1;
-    events.add(map, edn, literalErrors, line.line(), column);
+        .forEach(error -> literalErrors.putIfAbsent("value", toFilePosition(matcher, error)));
+    column = matcher.start("process") + 1;
+    Map<String, Json> event = types.checked(map, edn, literalErrors);
     if (List.of("invoke", "ok").contains(matcher.group("type"))
         && !matcher.group("process").endsWith(HistoryLines.NEMESIS)
         && hasTrailingText(edn)) {
-      events.ambiguities().addUnchecked("the text after the value in line " + line.line());
+      ambiguities.addUnchecked("the text after the value in line " + line());
     }
+    return event;
   }
 
   private static boolean hasTrailingText(EdnReader edn) throws IOException {
@@ -228,10 +234,9 @@ final class JepsenLog {
   }
 
   /** Converts the position of a syntax error in the value to a position in the file. */
-  private static SyntaxException toFilePosition(
-      LineInput line, Matcher matcher, SyntaxException e) {
+  private SyntaxException toFilePosition(Matcher matcher, SyntaxException e) {
     return new SyntaxException(
-        line.line(), matcher.start("value") + e.column(), e.problem(), e.remedyOr(""));
+        line(), matcher.start("value") + e.column(), e.problem(), e.remedyOr(""));
   }
 
   /**

@@ -89,7 +89,10 @@ final class KafkaToolOutput {
         } catch (SyntaxException e) {
           if (lines.isTerminated()) { // An unterminated line means that the writer was killed.
             throw lines.malformed(
-                file, e, "expected one JSON object per line, as Kafka's verifiable tools print");
+                file,
+                start + e.column(),
+                e.problem(),
+                "expected one JSON object per line, as Kafka's verifiable tools print");
           }
         }
       }
@@ -143,7 +146,6 @@ final class KafkaToolOutput {
             || !summary.stream().allMatch(this::summaryMatchesCurrentPoll)) {
           throw line.malformed(
               file,
-              1,
               1,
               "the preceding messages do not belong to this poll: several consumers wrote to this file",
               "give each consumer a separate output file, and pass their directory");

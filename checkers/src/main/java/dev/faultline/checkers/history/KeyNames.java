@@ -23,12 +23,6 @@ final class KeyNames implements BiConsumer<List<Json>, CharSequence> {
 
   private static final List<String> MICRO_OPERATIONS = List.of("r", "w", "append");
 
-  /** The type marker of strings. */
-  static final char STRING = '"';
-
-  /** The type marker of numbers and symbols, which have no prefix. */
-  static final char NONE = 0;
-
   private final Map<String, String> nameByMarkedText = new HashMap<>();
   private final Set<String> usedNames = new HashSet<>();
 

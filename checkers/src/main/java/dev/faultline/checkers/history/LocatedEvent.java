@@ -30,10 +30,8 @@ record LocatedEvent(Event event, long line, int column) {
    */
   LocatedEvent withExtractedKey(Function<Json, @Nullable String> keyNamer) {
     List<Json> parts = IndependentKeys.parts(event.value());
-    return withKeyAndValue(keyNamer.apply(parts.getFirst()), parts.getLast());
-  }
-
-  LocatedEvent withKeyAndValue(@Nullable String key, Json value) {
+    String key = keyNamer.apply(parts.getFirst());
+    Json value = parts.getLast();
     return new LocatedEvent(
         new Event(
             event.timeNanos(),

@@ -15,6 +15,10 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private static final Pattern FENCE = Pattern.compile("(?m)^[ \\t]*(```+|~~~+).*$");
 
+  private static final Pattern TWO_ROWS = Pattern.compile("(?m)^\\[?\\{.*},?\\R\\{");
+  private static final Pattern TABLE_HEADER =
+      Pattern.compile("(?i)\\s*(\\w+ *[,;\\t] *)*(f|op) *[,;\\t]");
+
   private final Path file;
   private final LineInput lines;
   private long historyBlockStartLine;
@@ -51,8 +55,8 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private static boolean holdsHistory(String content) {
     return HistoryFormat.DATA.matcher(content).lookingAt()
-        ? HistoryFormat.containsOperation(content)
-        : OperationTable.matchesStart(content);
+        ? HistoryFormat.containsEvent(content) || TWO_ROWS.matcher(content).find()
+        : TABLE_HEADER.matcher(content).lookingAt();
   }
 
   @Override

@@ -3,19 +3,19 @@ package dev.faultline.checkers.history;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +27,7 @@ final class OperationTimeline {
   static final long NEVER = Long.MAX_VALUE;
 
   private static final class Client {
+    final int number;
     final String name;
     final boolean isNamed;
     final boolean isNumber;
@@ -38,49 +39,15 @@ final class OperationTimeline {
     /** Whether some of its operations overlap, so that it has several threads. */
     boolean hasOverlaps;
 
-    Client(Json name) {
+    Client(int number, Json name) {
+      this.number = number;
       this.isNumber = name instanceof Json.Int;
       this.isNamed = !(name instanceof Json.Null);
       this.name = Objects.requireNonNullElse(IndependentKeys.name(name), "0");
     }
   }
 
-  /**
-   * An operation. Its invocation has the function and key of its completion.
-   *
-   * @param position its number in the file
-   */
-  private record Operation(
-      int position,
-      Client client,
-      long callTime,
-      long returnTime,
-      Json argument,
-      Event completion) {
-
-    boolean isTransaction() {
-      return EventSyntax.functionOf(EventType.INVOKE, argument) != null;
-    }
-
-    /** Returns the earliest time at which a sequential client can call its next operation. */
-    long endTime() {
-      return returnTime == NEVER ? callTime : returnTime;
-    }
-
-    Event invocation(int process, long timeOrigin) {
-      return new Event(
-          callTime - timeOrigin,
-          process,
-          EventType.INVOKE,
-          completion.f(),
-          completion.key(),
-          argument,
-          completion.node(),
-          null,
-          null);
-    }
-  }
-
+  /** An operation in progress. {@code operationIndex} is its place in the order of calls. */
   private record Pending(long returnTime, int operationIndex, int process)
       implements Comparable<Pending> {
     @Override
@@ -91,33 +58,82 @@ final class OperationTimeline {
     }
   }
 
-  private final Map<Json, Client> clients = new LinkedHashMap<>();
-  private final List<Operation> operations = new ArrayList<>();
+  private final Map<Json, Client> clientsByName = new HashMap<>();
+  private final List<Client> clients = new ArrayList<>();
+  private final OperationColumns operations = new OperationColumns();
+
+  /** The operations by their places in the order of calls, which is what "index" means here. */
+  private int[] order = new int[0];
 
   /** The client of each process that does not have its number, in the last pass. */
-  final Map<Integer, String> processNames = new HashMap<>();
+  private final Map<Integer, String> processNames = new HashMap<>();
 
-  void add(Json client, long callTime, long returnTime, OperationRecords.EventPair events) {
-    operations.add(
-        new Operation(
-            operations.size(),
-            clients.computeIfAbsent(client, Client::new),
-            callTime,
-            returnTime,
-            events.invocation().value(),
-            events.completion()));
+  void add(Json client, long callTime, long returnTime, Json argument, Event completion) {
+    Client known = clientsByName.get(client);
+    if (known == null) {
+      known = new Client(clients.size(), client);
+      clients.add(known);
+      clientsByName.put(client, known);
+    }
+    operations.add(known.number, callTime, returnTime, argument, completion);
+  }
+
+  private Client client(int index) {
+    return clients.get(operations.client(order[index]));
+  }
+
+  private long callTime(int index) {
+    return operations.callTime(order[index]);
+  }
+
+  private long returnTime(int index) {
+    return operations.returnTime(order[index]);
+  }
+
+  /** Returns the earliest time at which a sequential client can call its next operation. */
+  private long endTime(int index) {
+    return returnTime(index) == NEVER ? callTime(index) : returnTime(index);
+  }
+
+  /** Builds the history. If equal times leave its order open, it has both orders. */
+  History build(Optional<EventOrder> order, boolean truncated, Ambiguities ambiguities) {
+    if (truncated) {
+      ambiguities.add(Ambiguities.TRUNCATED);
+    }
+    if (order.isEmpty() && seemsToHaveTwoClocks()) {
+      ambiguities.add(
+          new Doubt(
+              "calls and returns seem to come from different clocks; use one, or trust them with --ordered-by time",
+              /* ofValid= */ true));
+    }
+    Doubt ambiguity = ambiguities.strongest().orElse(null);
+    HistoryBuilder builder = new HistoryBuilder();
+    boolean isUncertain =
+        forEachEvent(!order.equals(Optional.of(EventOrder.TIME)), builder::append);
+    History history = builder.build(truncated, null, processNames, ambiguity);
+    if (!isUncertain || order.isPresent()) {
+      return history;
+    }
+    HistoryBuilder concurrent = new HistoryBuilder();
+    boolean unused = forEachEvent(/* keepsClientOrder= */ false, concurrent::append);
+    OtherOrder inClientOrder =
+        OtherOrder.ofClients(
+            history, "record finer times, or choose with --ordered-by time or --ordered-by file");
+    return concurrent.build(truncated, inClientOrder, processNames, ambiguity);
   }
 
   /** Returns whether several operations returned, and each at an implausibly late time. */
-  boolean seemsToHaveTwoClocks() {
-    return returned().limit(2).count() == 2
-        && returned()
-            .allMatch(
-                each -> TimeScale.seemFromDifferentClocks(each.callTime(), each.returnTime()));
-  }
-
-  private Stream<Operation> returned() {
-    return operations.stream().filter(each -> each.returnTime() != NEVER);
+  private boolean seemsToHaveTwoClocks() {
+    int returned = 0;
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.returnTime(i) != NEVER) {
+        if (!TimeScale.seemFromDifferentClocks(operations.callTime(i), operations.returnTime(i))) {
+          return false;
+        }
+        returned++;
+      }
+    }
+    return returned > 1;
   }
 
   /**
@@ -128,9 +144,23 @@ final class OperationTimeline {
    * @return whether that order may be wrong, because it is not that of one session of transactions
    */
   boolean forEachEvent(boolean keepsClientOrder, Consumer<Event> sink) {
-    operations.sort(Comparator.comparingLong(Operation::callTime));
+    order = operations.byCallTime();
     processNames.clear();
-    return new Pass(keepsClientOrder ? successors() : Map.of(), sink).run();
+    return new Pass(keepsClientOrder && mayHaveSuccessors() ? successors() : Map.of(), sink).run();
+  }
+
+  /** Returns false in the usual case that every client calls only after its last return. */
+  private boolean mayHaveSuccessors() {
+    long[] latestEnds = new long[clients.size()];
+    Arrays.fill(latestEnds, Long.MIN_VALUE);
+    for (int i = 0; i < order.length; i++) {
+      int client = operations.client(order[i]);
+      if (callTime(i) <= latestEnds[client]) {
+        return true;
+      }
+      latestEnds[client] = endTime(i);
+    }
+    return false;
   }
 
   /**
@@ -140,28 +170,23 @@ final class OperationTimeline {
   private Map<Integer, List<Integer>> successors() {
     Map<Client, List<Integer>> indexesByClient = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      indexesByClient
-          .computeIfAbsent(operations.get(i).client(), unused -> new ArrayList<>())
-          .add(i);
+      indexesByClient.computeIfAbsent(client(i), unused -> new ArrayList<>()).add(i);
     }
     Map<Integer, List<Integer>> successors = new HashMap<>();
     for (List<Integer> indexes : indexesByClient.values()) {
       indexes.sort(
-          Comparator.comparing(
-              operations::get,
-              Comparator.comparingLong(Operation::callTime).thenComparingLong(Operation::endTime)));
+          Comparator.<Integer>comparingLong(this::callTime).thenComparingLong(this::endTime));
       NavigableMap<Long, Integer> lastByReturnTime = new TreeMap<>();
       long latestEnd = Long.MIN_VALUE;
       for (int index : indexes) {
-        Operation operation = operations.get(index);
-        operation.client().hasOverlaps |= operation.callTime() < latestEnd;
-        latestEnd = Math.max(latestEnd, operation.endTime());
-        lastByReturnTime.headMap(operation.callTime()).clear();
-        Integer last = lastByReturnTime.get(operation.callTime());
+        client(index).hasOverlaps |= callTime(index) < latestEnd;
+        latestEnd = Math.max(latestEnd, endTime(index));
+        lastByReturnTime.headMap(callTime(index)).clear();
+        Integer last = lastByReturnTime.get(callTime(index));
         if (last != null) {
           successors.computeIfAbsent(last, unused -> new ArrayList<>()).add(index);
         }
-        lastByReturnTime.put(operation.returnTime(), index);
+        lastByReturnTime.put(returnTime(index), index);
       }
     }
     return successors;
@@ -171,8 +196,7 @@ final class OperationTimeline {
   private final class Pass {
     private final Map<Integer, List<Integer>> successors;
     private final Consumer<Event> sink;
-    private final long timeOrigin =
-        operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
+    private final long timeOrigin = order.length == 0 ? 0 : Math.min(0, callTime(0));
     private final ProcessNames processes = new ProcessNames();
     private final PriorityQueue<Pending> pending = new PriorityQueue<>();
 
@@ -183,14 +207,14 @@ final class OperationTimeline {
     private final PriorityQueue<Pending> continued =
         new PriorityQueue<>(
             Comparator.comparingLong(Pending::returnTime)
-                .thenComparingInt(each -> operations.get(each.operationIndex()).position()));
+                .thenComparingInt(each -> order[each.operationIndex()]));
 
     private boolean isUncertain;
 
     Pass(Map<Integer, List<Integer>> successors, Consumer<Event> sink) {
       this.successors = successors;
       this.sink = sink;
-      for (Client client : clients.values()) {
+      for (Client client : clients) {
         // Reserve the clients' own numbers before assigning additional processes.
         client.idleProcesses.clear();
         client.unanswered.clear();
@@ -205,13 +229,13 @@ final class OperationTimeline {
       BitSet hasPredecessor = new BitSet();
       successors.values().forEach(indexes -> indexes.forEach(hasPredecessor::set));
       for (int i = 0; i < operations.size(); i++) {
-        long time = operations.get(i).callTime();
+        long time = callTime(i);
         completeBefore(time);
         if (!hasPredecessor.get(i)) {
           invoke(i);
         }
         // Operations with a predecessor wait for all other calls with the same time.
-        if (i + 1 == operations.size() || operations.get(i + 1).callTime() != time) {
+        if (i + 1 == operations.size() || callTime(i + 1) != time) {
           invokeSuccessorsAt(time);
         }
       }
@@ -225,47 +249,45 @@ final class OperationTimeline {
         Pending before = continued.remove();
         complete(before);
         for (int index : successors.getOrDefault(before.operationIndex(), List.of())) {
-          Operation next = operations.get(index);
-          first = first == null ? next.client() : first;
+          first = first == null ? client(index) : first;
           isUncertain |=
-              !next.client().equals(first)
+              !client(index).equals(first)
                   || !first.isNamed
                   || first.hasOverlaps
-                  || !next.isTransaction();
+                  || !isTransaction(index);
           invoke(index);
         }
       }
     }
 
     private void invoke(int index) {
-      Operation operation = operations.get(index);
-      Integer idle = takeIdleProcess(operation);
+      Integer idle = takeIdleProcess(index);
       int process = idle == null ? processes.allocateUnnamed() : idle;
-      if (operation.client().isNamed && (idle == null || !operation.client().isNumber)) {
-        processNames.computeIfAbsent(process, unused -> "client " + operation.client().name);
+      if (client(index).isNamed && (idle == null || !client(index).isNumber)) {
+        processNames.computeIfAbsent(process, unused -> "client " + client(index).name);
       }
-      Event invocation = operation.invocation(process, timeOrigin);
+      Event invocation = operations.invocation(order[index], process, callTime(index) - timeOrigin);
       sink.accept(invocation);
-      if (operation.returnTime() != NEVER) {
-        (successors.containsKey(index) ? continued : pending)
-            .add(new Pending(operation.returnTime(), index, process));
-      } else if (operation.client().isNamed) {
-        operation.client().unanswered.add(invocation);
+      if (returnTime(index) != NEVER) {
+        (!successors.isEmpty() && successors.containsKey(index) ? continued : pending)
+            .add(new Pending(returnTime(index), index, process));
+      } else if (client(index).isNamed) {
+        client(index).unanswered.add(invocation);
       }
     }
 
     /**
      * If none is idle, ends an operation that never returns as {@code info}, and takes its process.
      */
-    private @Nullable Integer takeIdleProcess(Operation next) {
-      Client client = next.client();
+    private @Nullable Integer takeIdleProcess(int index) {
+      Client client = client(index);
       if (!client.idleProcesses.isEmpty() || client.unanswered.isEmpty()) {
         return client.idleProcesses.poll();
       }
       Event invocation = client.unanswered.remove();
       sink.accept(
           invocation
-              .at(next.callTime() - timeOrigin)
+              .at(callTime(index) - timeOrigin)
               .ended(EventType.INFO, invocation.value(), null));
       return invocation.process();
     }
@@ -276,12 +298,20 @@ final class OperationTimeline {
       }
     }
 
+    private boolean isTransaction(int index) {
+      Json argument = operations.invocation(order[index], 0, 0).value();
+      return EventSyntax.functionOf(EventType.INVOKE, argument) != null;
+    }
+
     private void complete(Pending next) {
-      Operation operation = operations.get(next.operationIndex());
-      sink.accept(operation.completion().by(next.process(), next.returnTime() - timeOrigin));
+      Client client = client(next.operationIndex());
+      Event completion =
+          operations.completion(
+              order[next.operationIndex()], next.process(), next.returnTime() - timeOrigin);
+      sink.accept(completion);
       // Locks and sessions belong to a process, so a named client keeps it after a timeout.
-      if (operation.client().isNamed || operation.completion().type() != EventType.INFO) {
-        operation.client().idleProcesses.add(next.process());
+      if (client.isNamed || completion.type() != EventType.INFO) {
+        client.idleProcesses.add(next.process());
       }
     }
   }

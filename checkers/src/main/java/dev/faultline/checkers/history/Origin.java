@@ -3,8 +3,8 @@ package dev.faultline.checkers.history;
 /**
  * How a history was imported.
  *
- * @param layout the fields whose meaning was inferred, and those that were ignored; may be empty
- * @param startsEmpty whether its format implies an initially empty database
- * @param hasFractionalTimes whether its times were converted from seconds
+ * @param layout the fields that were ignored, and a unit of time that was inferred; may be empty
+ * @param startsEmpty whether its file states that the database was empty
+ * @param hasFractionalTimes whether its times were converted to nanoseconds from a known unit
  */
 public record Origin(String layout, boolean startsEmpty, boolean hasFractionalTimes) {}

@@ -87,7 +87,6 @@ final class PlumeHistory {
           throw lines.malformed(
               file,
               1,
-              1,
               "the line is not a read or a write",
               "expected r(key,value,session,transaction) or w(...) with four integers");
         }

@@ -74,8 +74,9 @@ final class PorcupinePage {
             "an operation returned at " + end + ", before its call at " + call,
             "take both times from one monotonic clock");
       }
+      EventPair pair = described.get(i).toEvents(stringValues);
       timeline.add(
-          member(operation, "ClientId"), call, end, described.get(i).toEvents(stringValues));
+          member(operation, "ClientId"), call, end, pair.invocation().value(), pair.completion());
     }
     List<Event> events = new ArrayList<>();
     boolean unused = timeline.forEachEvent(/* keepsClientOrder= */ false, events::add);

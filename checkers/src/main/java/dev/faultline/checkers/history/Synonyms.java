@@ -76,7 +76,19 @@ public final class Synonyms {
     }
     return CANONICAL_NAMES.contains(lower)
         ? lower
-        : CANONICAL_BY_SYNONYM.getOrDefault(EventMember.normalize(lower), f);
+        : CANONICAL_BY_SYNONYM.getOrDefault(lower.replace("_", "").replace("-", ""), f);
+  }
+
+  /**
+   * Returns the name that a queue or a stack has for {@code f}: {@code add} for a function such as
+   * {@code put}, {@code remove} for one such as {@code get}, and otherwise {@code f}.
+   */
+  public static String inSequence(String f, String add, String remove) {
+    return switch (f.toLowerCase(Locale.ROOT)) {
+      case "put", "push", "offer", "enq" -> add;
+      case "get", "pop", "poll", "take", "deq" -> remove;
+      default -> f;
+    };
   }
 
   /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */

@@ -16,29 +16,26 @@
  * {"index":2,"time":9900,"process":"nemesis","type":"info","f":"start","value":{"id":"f1","fault":"kill"}}
  * }</pre>
  *
- * <p>Files from other tools need only {@code process}, {@code type}, {@code f} and {@code value},
- * and may omit even those where they can be inferred. {@link
- * dev.faultline.checkers.history.HistoryLines} writes this format, and {@link
+ * <p>Files from other tools need only {@code process}, {@code type}, {@code f} and {@code value}.
+ * {@link dev.faultline.checkers.history.HistoryLines} writes this format, and {@link
  * dev.faultline.checkers.history.HistoryReader} reads it, plain or gzipped. A truncated last line
  * is dropped, and an operation that never completed is indeterminate. Any other defect causes a
  * {@link dev.faultline.checkers.history.HistoryFormatException} with the file, line, column and a
  * suggested fix, because a checker must never work on a misread history.
  *
- * <p><b>Other formats.</b> {@link dev.faultline.checkers.history.HistoryImport} reads the output of
- * Jepsen, Knossos, Porcupine and etcd's robustness tests. For every format, {@code EventFactory}
- * builds each event from its members, using the names listed in {@link
- * dev.faultline.checkers.history.EventMember}. Unrecognized data that may be significant is
- * reported as an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict
- * depends on ignored data. Importers collect such data in {@code Ambiguities}, and the
- * linearizability checker adds the values that its model does not use. {@code OperationReader}
- * derives outcomes and results; {@link dev.faultline.checkers.history.PresumedOutcomes} keeps a
- * violation from resting on its guesses. Timestamps may go backwards. {@code EventOrderResolver}
- * then determines what is known about the order, without changing any timestamp.
+ * <p><b>Other formats.</b> {@link dev.faultline.checkers.history.HistoryImport} splits a file of
+ * any syntax into {@code Rows}. Their layout is either that of a named format, or declared by a
+ * {@link dev.faultline.checkers.mapping.Mapping}; nothing about it is chosen from results. {@code
+ * EventFile} reads rows that are events, and {@code MappedOperations} those that are whole
+ * operations. Any other file is refused, and {@link dev.faultline.checkers.history.MappingProposal}
+ * writes a mapping for the user to complete. What remains ambiguous, such as two spellings of a
+ * key, is reported as a {@link dev.faultline.checkers.history.Doubt}. Timestamps may go backwards.
+ * {@code EventOrderResolver} then determines what is known about the order, without changing any
+ * timestamp.
  *
- * <p>Other inputs, such as tables and Porcupine's HTML visualizations, are converted to one of
- * these formats while they are read. {@link dev.faultline.checkers.history.HistoryInput} offers the
- * text to each {@code Translator} in turn, so every feature works for these inputs too. To support
- * another kind of input, add a translator.
+ * <p>Some named formats, such as Porcupine's HTML visualizations, are converted to events while
+ * they are read. {@link dev.faultline.checkers.history.HistoryInput} offers the text to each {@code
+ * Translator} in turn.
  *
  * <p><b>Memory layout.</b> A {@link dev.faultline.checkers.history.History} is stored in columns:
  * primitive arrays in chunks of 16,384 events. Strings are interned as numbers, and a value that is
@@ -57,7 +54,7 @@
  * }</pre>
  *
  * <p>Tested by {@code GeneratedLayoutsTest}, {@code HistoryReaderTest}, {@code HistoryImportTest},
- * {@code MemberResolverTest} and {@code EventOrderResolverTest}.
+ * {@code MappingProposalTest} and {@code EventOrderResolverTest}.
  */
 @NullMarked
 package dev.faultline.checkers.history;

@@ -1,6 +1,5 @@
 package dev.faultline.checkers.json;
 
-import dev.faultline.checkers.json.JsonScanner.Integers;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;

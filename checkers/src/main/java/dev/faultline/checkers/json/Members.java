@@ -42,4 +42,18 @@ public final class Members {
         .map(text -> ((Json.Text) text).value())
         .toList();
   }
+
+  /** Returns whether {@code value} is what many recorders write for a field that was never set. */
+  public static boolean isZero(Json value) {
+    return switch (value) {
+      case Json.Null unused -> true;
+      case Json.Text(String text) -> text.isEmpty();
+      case Json.Int(long number) -> number == 0;
+      case Json.Bool(boolean flag) -> !flag;
+      case Json.Array(List<Json> values) -> values.isEmpty();
+      case Json.Obj(Map<String, Json> members) -> members.isEmpty();
+      case Json.Real unused -> false;
+      case Json.Decimal unused -> false;
+    };
+  }
 }

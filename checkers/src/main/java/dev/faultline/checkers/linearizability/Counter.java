@@ -1,6 +1,5 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -48,12 +47,6 @@ record Counter(Answer answer) implements BuiltInModel<BigInteger>, ObjectAlgorit
   @Override
   public BigInteger initial() {
     return BigInteger.ZERO;
-  }
-
-  @Override
-  public Json observed(Json value, Json.@Nullable Obj meta) {
-    Json content = StructuredValues.unwrapped(value);
-    return Integers.fromJson(content) != null ? content : value;
   }
 
   @Override

@@ -4,7 +4,6 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.recognition.FencingToken;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;

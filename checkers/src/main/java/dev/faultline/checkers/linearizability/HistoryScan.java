@@ -6,7 +6,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ final class HistoryScan implements HistoryReader.EventVisitor {
   private final Set<String> selectedKeys;
   final Set<String> unseenSelectedKeys;
   final Set<String> knownKeys = new HashSet<>();
-  final Recogniser recogniser = new Recogniser();
+  final ModelTable models = new ModelTable();
   final Observations observations = new Observations();
   final Map<Integer, Event> nemesisEventsByPosition = new TreeMap<>();
 
@@ -69,8 +69,7 @@ final class HistoryScan implements HistoryReader.EventVisitor {
       }
       return;
     }
-    recogniser.observe(event.type(), event.f(), key, event.value());
-    recogniser.observeMeta(event.meta());
+    models.observe(event.process(), event.type(), event.f(), event.value());
     clientOperationCount += event.type() == EventType.INVOKE ? 1 : 0;
     if (key != null && !key.equals(lastKey)) {
       lastKey = key;

@@ -120,7 +120,7 @@ public final class LargeHistory {
   }
 
   public Recognition recognition() {
-    return scan.recogniser.recognition();
+    return scan.models.recognition();
   }
 
   /** Returns the number of client invocations, regardless of key and outcome. */

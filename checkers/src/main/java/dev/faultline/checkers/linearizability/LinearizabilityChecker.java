@@ -6,9 +6,7 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
@@ -17,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Checks whether a history is linearizable with respect to a {@link Model}.
@@ -31,9 +28,6 @@ public final class LinearizabilityChecker implements Checker {
 
   /** The reason for the UNKNOWN verdict on a history without client operations. */
   static final String NO_OPERATION = "the history contains no client operations";
-
-  /** The key in the details of a result for a model that uses results which this one does not. */
-  public static final String FULLER_MODEL = "fullerModel";
 
   final Model<?> model;
 
@@ -139,19 +133,6 @@ public final class LinearizabilityChecker implements Checker {
   /** Returns whether a user has written the model. */
   public boolean hasCustomModel() {
     return !(model instanceof BuiltInModel);
-  }
-
-  /** Returns whether the model supports the function and the argument of every operation. */
-  public boolean supports(History history) {
-    return IntStream.range(0, history.size())
-        .filter(event -> history.type(event) == EventType.INVOKE)
-        .allMatch(event ->
-            Models.problem(
-                    model,
-                    new Call(
-                        history.f(event), history.value(event), Json.NULL, Call.Answer.UNKNOWN),
-                    history.process(event))
-                == null);
   }
 
   /** Returns whether this checker outputs linearizations. */

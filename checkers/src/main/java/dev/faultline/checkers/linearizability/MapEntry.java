@@ -1,12 +1,10 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.StatedResult;
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,31 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param returning the functions that return it. With {@link #EXISTED}, a delete returns whether
  *     there was one.
- * @param absence the results that may stand for an absent key
+ * @param absent the results besides null that stand for an absent key
  */
-record MapEntry(List<String> returning, AbsentResults absence) implements BuiltInModel<Json> {
+record MapEntry(List<String> returning, Set<Json> absent) implements BuiltInModel<Json> {
   static final String EXISTED = "existed";
   static final List<String> PARAMETERS = List.of("write", "delete", "append", "cas", EXISTED);
   private static final Register REGISTER = new Register("map", true, Json.NULL);
 
   MapEntry(List<String> returning) {
-    this(returning, AbsentResults.ANY);
+    this(returning, Set.of());
   }
 
-  /** Returns this model specialized to the key whose operations start at {@code invocations}. */
-  MapEntry in(History history, int[] invocations) {
-    return new MapEntry(
-        returning, AbsentResults.of(new KeyHistory(history, this, invocations), returning));
-  }
-
-  @Override
-  public Json observed(Json value, Json.@Nullable Obj meta) {
-    return StatedResult.ABSENT.isIn(meta) ? Json.NULL : value;
-  }
-
-  @Override
-  public boolean observesMeta() {
-    return true;
+  MapEntry withAbsent(Set<Json> results) {
+    return new MapEntry(returning, results);
   }
 
   @Override
@@ -78,16 +64,19 @@ record MapEntry(List<String> returning, AbsentResults absence) implements BuiltI
 
   private boolean allowsResult(Json state, Call call) {
     Json result = call.result();
-    if (result.equals(StructuredValues.IGNORED_RESULT)) {
-      return true;
-    }
+
     if (call.f().equals("delete") && returning.contains(EXISTED)) {
-      return (state instanceof Json.Null)
-          == (result.equals(Json.of(false)) || result.equals(Json.of(0)));
+      return (state instanceof Json.Null) == Members.isZero(result);
     }
-    return !returnsValue(call)
-        || result.equals(state)
-        || (state instanceof Json.Null && absence.includes(call));
+    return !returnsValue(call) || shows(result, state);
+  }
+
+  /** Returns whether a call, as it was recorded, has 0, "" or the like as the value of its key. */
+  boolean returnsZero(Call call) {
+    String f = Synonyms.canonical(call.f());
+    return Members.isZero(call.result())
+        && !(call.result() instanceof Json.Null)
+        && returnsValue(new Call(f, call.argument(), call.result(), call.answer()));
   }
 
   private boolean returnsValue(Call call) {
@@ -97,8 +86,8 @@ record MapEntry(List<String> returning, AbsentResults absence) implements BuiltI
                 && (call.result().equals(call.argument()) || call.result() instanceof Json.Bool)));
   }
 
-  private static boolean shows(Json value, Json state) {
-    return value.equals(state) || (state instanceof Json.Null && StructuredValues.isZero(value));
+  private boolean shows(Json value, Json state) {
+    return value.equals(state) || (state instanceof Json.Null && absent.contains(value));
   }
 
   @Override

@@ -5,12 +5,13 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.SyntaxException;
 import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.recognition.Recognition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public final class Models {
           parameterlessEntry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
           parameterlessEntry(
               new MapEntry(List.of("write", "delete", "append")),
-              "a register whose write, delete and append return the previous value"),
+              "a register whose write, delete and append return the previous value; with map=existed, only delete returns a flag"),
           parameterlessEntry(
               Semaphore.mutex(),
               "acquire, release; any client may release; mutex=spurious may refuse any call"),
@@ -178,6 +179,19 @@ public final class Models {
     return model.problem(KeyHistory.normalize(model, call, process));
   }
 
+  /** Returns the names of the models that have all of {@code functions}, under any synonym. */
+  public static List<String> supporting(Set<String> functions) {
+    return names().stream()
+        .filter(name ->
+            functions.stream()
+                .map(f -> new Call(f, Json.NULL, Json.NULL, Call.Answer.UNKNOWN))
+                .map(call -> problem(named(name).orElseThrow(), call, 0))
+                .noneMatch(problem ->
+                    problem != null && problem.contains(UnsupportedCallException.UNKNOWN_FUNCTION)))
+        .filter(name -> !List.of("multi-register", "etcd-kv").contains(name))
+        .toList();
+  }
+
   /** Returns the names of all models, for listings and spelling suggestions. */
   public static List<String> names() {
     return ENTRIES.stream().map(Entry::name).toList();
@@ -199,7 +213,7 @@ public final class Models {
    * considers all matches.
    */
   public static String suggestedFor(History history) {
-    return suggestedFor(Recogniser.recognise(history));
+    return suggestedFor(ModelTable.recognise(history));
   }
 
   /** Returns the name of the most permissive model among the candidates of {@code recognition}. */
@@ -211,7 +225,7 @@ public final class Models {
               case Candidate.Transactional unused -> Stream.of("multi-register");
               case Candidate.WithChecker unused -> Stream.<String>empty();
             })
-        .reduce((unused, last) -> last)
+        .reduce((first, last) -> last.matches(".*=(found|0)") ? first : last)
         .orElse("cas-register");
   }
 

@@ -84,7 +84,18 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
           + " "
           + JsonWriter.toString(call.argument());
     }
-    return null;
+    return call.answer() != Call.Answer.OK
+            || requests(call.argument()).equals(requests(call.result()))
+        ? null
+        : "the result " + JsonWriter.toString(call.result()) + " has other steps than its txn";
+  }
+
+  /** Returns the key of each step, with the value if it is a write. */
+  private static List<List<Json>> requests(Json value) {
+    return steps(value).stream()
+        .map(MultiRegister::steps)
+        .map(fields -> fields.subList(1, isWrite(fields.getFirst()) ? FIELDS_PER_STEP : 2))
+        .toList();
   }
 
   private static boolean isWellFormed(Json value) {

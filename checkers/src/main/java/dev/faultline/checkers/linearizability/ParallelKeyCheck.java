@@ -181,7 +181,7 @@ final class ParallelKeyCheck {
     Model<?> model =
         switch (checker.model) {
           case Register register -> register.in(history, invocations);
-          case MapEntry map -> map.in(history, invocations);
+          case MapEntry map -> map.withAbsent(unusedValues.unwrittenZeros);
           default -> checker.model;
         };
     KeyHistory recorded = new KeyHistory(history, model, invocations, unusedValues.indeterminate);

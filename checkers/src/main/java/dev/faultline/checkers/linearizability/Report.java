@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +49,6 @@ final class Report {
   private int keyCount;
   private @Nullable String unusedArgument;
   private @Nullable String unusedResult;
-  private final Set<String> mapParameters = new TreeSet<>();
-  private Optional<Doubt> doubtOfViolation = Optional.empty();
   private long operationCount;
   private boolean anyOperationCompleted;
   private long redeliveries;
@@ -171,14 +167,12 @@ final class Report {
   synchronized void addUnused(UnusedValues values) {
     unusedArgument = unusedArgument == null ? values.unusedArgument : unusedArgument;
     unusedResult = unusedResult == null ? values.unusedResult : unusedResult;
-    doubtOfViolation = doubtOfViolation.or(values.missingMapResults::doubt);
-    mapParameters.addAll(values.mapParameters);
   }
 
   synchronized CheckResult result() {
     CheckResult result = resultOfKeys();
     return unusedArgument == null || unsupportedCall != null
-        ? doubtOfViolation.map(result::doubted).orElse(result)
+        ? result
         : result.doubted(new Doubt(unusedArgument, true));
   }
 
@@ -247,10 +241,7 @@ final class Report {
     details.put("invalidKeys", Json.of(violatingKeyCount));
     details.put("unknownKeys", Json.of(undecidedKeyCount));
     details.put("keptOperations", Json.of(counterexampleOperations));
-    if (unusedResult != null && (model instanceof Register || model instanceof AppendKv)) {
-      details.put(
-          LinearizabilityChecker.FULLER_MODEL, Json.of("map=" + String.join(",", mapParameters)));
-    }
+
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));
     }

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -28,6 +29,12 @@ record Sequence(String name, String put, String take, boolean isFifo)
   @Override
   public List<Json> initial() {
     return List.of();
+  }
+
+  @Override
+  public Call normalize(Call call, int process) {
+    String f = Synonyms.inSequence(call.f(), put, take);
+    return f.equals(call.f()) ? call : new Call(f, call.argument(), call.result(), call.answer());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -43,12 +42,6 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   @Override
   public Set<Json> initial() {
     return Set.of();
-  }
-
-  @Override
-  public Json observed(Json value, Json.@Nullable Obj meta) {
-    Json content = StructuredValues.unwrapped(value);
-    return content instanceof Json.Array ? content : value;
   }
 
   @Override

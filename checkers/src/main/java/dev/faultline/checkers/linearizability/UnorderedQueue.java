@@ -49,7 +49,8 @@ record UnorderedQueue(boolean redelivers)
   }
 
   @Override
-  public Call normalize(Call call, int process) {
+  public Call normalize(Call recorded, int process) {
+    Call call = Sequence.QUEUE.normalize(recorded, process);
     return switch (call.f()) {
       case "push" -> new Call(ENQUEUE, call.argument(), call.result(), call.answer());
       case "pop" -> new Call(DEQUEUE, call.argument(), call.result(), call.answer());
@@ -126,6 +127,11 @@ record UnorderedQueue(boolean redelivers)
    * Returns whether {@code call} leaves the queue unchanged. An indeterminate dequeue can be
    * assumed to have removed nothing.
    */
+  @Override
+  public boolean usesResult(Call call) {
+    return !KeyHistory.normalize(this, call, 0).f().equals(ENQUEUE);
+  }
+
   @Override
   public boolean isReadOnly(Call call) {
     return !call.f().equals(ENQUEUE) && (redelivers || dequeued(call).isEmpty());

@@ -5,6 +5,8 @@ final class UnsupportedCallException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
+  static final String UNKNOWN_FUNCTION = " does not support the operation ";
+
   private final int eventPosition;
 
   public UnsupportedCallException(int eventPosition, String problem) {
@@ -17,6 +19,6 @@ final class UnsupportedCallException extends RuntimeException {
   }
 
   public static String unknownFunctionMessage(String model, Call call) {
-    return "model " + model + " does not support the operation " + call.f();
+    return "model " + model + UNKNOWN_FUNCTION + call.f();
   }
 }

@@ -1,20 +1,18 @@
 package dev.faultline.checkers.linearizability;
 
-import static dev.faultline.checkers.history.StructuredValues.isZero;
-
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,118 +23,118 @@ import org.jspecify.annotations.Nullable;
  * violation stands.
  */
 final class UnusedValues {
-  /** The results of one function that the model ignores. */
-  private static final class Results {
-    /** The invocations of those that are neither the argument nor a plain acknowledgment. */
-    final BitSet invocations = new BitSet();
-
-    @Nullable Json informative;
-    boolean hasFalse;
-    boolean hasOtherThanFalse;
-    boolean hasOnlyFlags = true;
-  }
+  private static final Json TRUE = Json.of(true);
 
   /** The invocations whose outcome is unknown because of their results. */
   final BitSet indeterminate = new BitSet();
 
-  /** The parameters with which {@link MapEntry} would use those results. */
-  final Set<String> mapParameters = new TreeSet<>();
-
-  final MissingMapResults missingMapResults = new MissingMapResults();
+  /**
+   * The results of a {@link MapEntry}, such as 0, that no operation writes and that no mapping has
+   * explained. A violation stands if it remains when they mean an absent key.
+   */
+  final Set<Json> unwrittenZeros = new HashSet<>();
 
   @Nullable String unusedResult;
   @Nullable String unusedArgument;
 
-  private final Map<String, Results> resultsByFunction = new LinkedHashMap<>();
+  /** By function, the invocations without a result, although that could have been a refusal. */
+  private final Map<String, BitSet> withoutResult = new LinkedHashMap<>();
+
+  /** The functions that acknowledge their success with a result. */
+  private final Set<String> acknowledging = new HashSet<>();
+
   private final Set<Json> lockArguments = new HashSet<>();
 
   UnusedValues(History history, Model<?> model, Limits limits) {
     if (history.origin().isEmpty() || !(model instanceof BuiltInModel<?> builtIn)) {
       return;
     }
+    boolean findsZeros = model instanceof MapEntry && history.declaredModel().orElse("").isEmpty();
+    Set<Json> writtenZeros = new HashSet<>();
     for (int event = 0; event < history.size(); event++) {
       limits.checkPeriodically(event);
       if (history.type(event) == EventType.OK) {
         int invocation = history.counterpart(event);
-        add(
+        Call call =
             new Call(
-                history.f(event), history.value(invocation), history.value(event), Call.Answer.OK),
-            invocation,
-            builtIn);
+                history.f(event), history.value(invocation), history.value(event), Call.Answer.OK);
+        addArgument(call, builtIn);
+        addResult(call, invocation, builtIn);
+        if (findsZeros && ((MapEntry) model).returnsZero(call)) {
+          unwrittenZeros.add(call.result());
+        }
+      } else if (findsZeros && history.type(event) == EventType.INVOKE) {
+        List<Json> pair = Members.elements(history.value(event));
+        boolean isCas = Synonyms.canonical(history.f(event)).equals("cas") && !pair.isEmpty();
+        Json written = isCas ? pair.getLast() : history.value(event);
+        if (Members.isZero(written)) {
+          writtenZeros.add(written);
+        }
       }
     }
-    resultsByFunction.forEach((f, results) -> {
-      // A result that is always zero or false is a field that the recorder does not set.
-      if (results.informative != null || (results.hasFalse && results.hasOtherThanFalse)) {
-        String canonical = Synonyms.canonical(f);
-        mapParameters.add(
-            canonical.equals("delete") && results.hasOnlyFlags ? MapEntry.EXISTED : canonical);
-        indeterminate.or(results.invocations);
-        unusedResult =
-            describe(
-                model,
-                f,
-                "result",
-                Objects.requireNonNullElse(results.informative, Json.of(false)),
-                "answer");
-      }
+    withoutResult.keySet().retainAll(acknowledging);
+    withoutResult.forEach((f, invocations) -> {
+      indeterminate.or(invocations);
+      unusedResult =
+          "only some calls of %s have a result, so the others may have failed; declare their outcome in a mapping"
+              .formatted(f);
     });
+    unwrittenZeros.removeAll(writtenZeros);
+    for (Json zero : unwrittenZeros) {
+      unusedResult =
+          "%1$s is returned but never written; if it stands for an absent key, use a mapping with the model and absent: [%1$s]"
+              .formatted(JsonWriter.toString(zero));
+    }
   }
 
-  private void add(Call call, int invocation, BuiltInModel<?> model) {
+  private void addArgument(Call call, BuiltInModel<?> model) {
     Json argument = call.argument();
+    if (unusedArgument != null
+        || argument instanceof Json.Null
+        || (Members.isZero(argument) && !(model instanceof Lock))
+        || model.usesArgument(call)) {
+      return;
+    }
+    // Some recorders repeat the result of a read in its invocation, or name their only lock.
+    boolean isRedundant =
+        model instanceof Lock
+            ? !lockArguments.add(argument) || lockArguments.size() == 1
+            : argument.equals(call.result()) && !Synonyms.canonical(call.f()).equals("delete");
+    unusedArgument = isRedundant ? null : describe(model, call.f(), "argument", argument);
+  }
+
+  private void addResult(Call call, int invocation, BuiltInModel<?> model) {
     Json result = call.result();
-    if (unusedArgument == null
-        && (!isZero(argument) || (model instanceof Lock && !(argument instanceof Json.Null)))
-        && !model.usesArgument(call)) {
-      // Some recorders repeat the result of a read in its invocation, or name their only lock.
-      boolean isRedundant =
-          model instanceof Lock
-              ? !lockArguments.add(argument) || lockArguments.size() == 1
-              : argument.equals(result) && !Synonyms.canonical(call.f()).equals("delete");
-      unusedArgument =
-          isRedundant ? null : describe(model, call.f(), "argument", argument, "value");
-    }
-    if (model instanceof MapEntry map) {
-      missingMapResults.add(map, call);
-    }
-    boolean isEcho = result.equals(argument) || result instanceof Json.Null;
-    if (!isEcho
-        && (model.usesResult(call)
-            || model.isRefused(
-                new Call(Synonyms.canonical(call.f()), argument, result, call.answer())))) {
+    if (result instanceof Json.Null) {
+      if (model instanceof Lock || !model.usesResult(call)) {
+        withoutResult.computeIfAbsent(call.f(), unused -> new BitSet()).set(invocation);
+      }
       return;
     }
-    Results results = resultsByFunction.computeIfAbsent(call.f(), unused -> new Results());
-    boolean isFalse = !isEcho && result.equals(Json.of(false));
-    results.hasFalse |= isFalse;
-    results.hasOtherThanFalse |= !isFalse;
-    if (isEcho) {
+    boolean isUsed = result.equals(call.argument()) || model.usesResult(call);
+    if ((isUsed && !(model instanceof Lock))
+        || result.equals(call.argument())
+        || model.isRefused(
+            new Call(Synonyms.canonical(call.f()), call.argument(), result, call.answer()))) {
       return;
     }
-    String f = Synonyms.canonical(call.f());
-    boolean isOne =
-        result.equals(Json.of(1)) || (f.equals("delete") && result.equals(Json.of(true)));
-    if (!isOne && StructuredValues.isAcknowledgment(result)) {
-      return;
-    }
-    results.hasOnlyFlags &= isOne || isZero(result);
-    results.invocations.set(invocation, !(isOne && f.equals("delete")));
-    // For a delete, false and 0 are ordinary answers.
-    boolean isDeleteFlag = f.equals("delete") && !(result instanceof Json.Text);
-    if (isDeleteFlag || (f.equals("cas") ? !isOne : !isZero(result))) {
-      results.informative = result;
+    if (isUsed || isAcknowledgment(result)) {
+      acknowledging.add(call.f());
+    } else {
+      indeterminate.set(invocation);
+      unusedResult =
+          unusedResult != null ? unusedResult : describe(model, call.f(), "result", result);
     }
   }
 
-  private static String describe(
-      Model<?> model, String f, String part, Json value, String meaning) {
-    String advice =
-        model instanceof Lock && part.equals("result")
-            ? "declare each result with --member NAME:VALUE=true or =false; if all mean success, ignore them"
-            : "ignore it";
-    return "the model %s does not use the %s %s of %s; %s with --member %s.%s=nothing"
-        .formatted(
-            model.name(), part, OperationFormatter.abbreviatedJson(value), f, advice, f, meaning);
+  /** Returns whether {@code result} adds nothing to the success that its event has stated. */
+  private static boolean isAcknowledgment(Json result) {
+    return result.equals(TRUE)
+        || (result instanceof Json.Text(String text) && text.equalsIgnoreCase("ok"));
+  }
+
+  private static String describe(Model<?> model, String f, String part, Json value) {
+    return "the model %s does not use the %s %s of %s; choose one that does, or use a mapping that gives %s no %s"
+        .formatted(model.name(), part, OperationFormatter.abbreviatedJson(value), f, f, part);
   }
 }

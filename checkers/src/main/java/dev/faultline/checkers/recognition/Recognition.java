@@ -10,11 +10,8 @@ import java.util.TreeSet;
  * @param candidates all fitting models, strictest first, as far as they are comparable; empty if no
  *     known model fits
  * @param functions the names of the functions that clients called
- * @param isComplete whether no other model could be intended, so that a history which all
- *     candidates reject is certainly invalid
  */
-public record Recognition(
-    List<Candidate> candidates, SortedSet<String> functions, boolean isComplete) {
+public record Recognition(List<Candidate> candidates, SortedSet<String> functions) {
 
   public Recognition {
     candidates = List.copyOf(candidates);
@@ -22,7 +19,7 @@ public record Recognition(
 
   /** Returns a result with only {@code candidate}, for a model that the user specified. */
   public static Recognition of(Candidate candidate) {
-    return new Recognition(List.of(candidate), new TreeSet<>(), true);
+    return new Recognition(List.of(candidate), new TreeSet<>());
   }
 
   public List<String> candidateNames() {

@@ -3,6 +3,7 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.history.LineInput;
 import dev.faultline.checkers.json.JsonReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -97,10 +98,10 @@ final class HistoryProblems {
     }
   }
 
-  private static int columnOf(int operation, LineInput line) {
-    JsonReader json = new JsonReader();
-    json.reset(line.bytes(), 0, line.length());
-    return json.positionOf("value", operation).column();
+  private static int columnOf(int operation, LineInput line) throws IOException {
+    JsonReader json = JsonReader.of(new ByteArrayInputStream(line.bytes(), 0, line.length()));
+    json.locate("value", operation);
+    return json.column();
   }
 
   List<String> formatReportedProblems() {

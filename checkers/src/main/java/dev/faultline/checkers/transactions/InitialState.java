@@ -9,8 +9,8 @@ public final class InitialState {
   /** How the values of the keys are determined. */
   enum Source {
     DECLARED,
-    /** Values that no transaction wrote are initial, if the database appears to be preloaded. */
-    GUESSED,
+    /** No key exists, unless that is all that makes the history invalid: then it is undecided. */
+    UNDECLARED,
     /** Values that no transaction wrote are initial, and all other keys are absent. */
     INFERRED,
     /**
@@ -26,7 +26,7 @@ public final class InitialState {
   /** The database was preloaded with unknown values. */
   public static final InitialState ANY = new InitialState(Source.INFERRED, Map.of());
 
-  static final InitialState UNDECLARED = new InitialState(Source.GUESSED, Map.of());
+  static final InitialState UNDECLARED = new InitialState(Source.UNDECLARED, Map.of());
   static final InitialState UNCONSTRAINED = new InitialState(Source.UNCONSTRAINED, Map.of());
 
   final Source source;
@@ -48,6 +48,6 @@ public final class InitialState {
   InitialState with(Json.Obj additionalRows) {
     Map<String, Json> all = new LinkedHashMap<>(valuesByKey);
     all.putAll(additionalRows.members());
-    return new InitialState(source == Source.GUESSED ? Source.DECLARED : source, all);
+    return new InitialState(source == Source.UNDECLARED ? Source.DECLARED : source, all);
   }
 }

@@ -16,24 +16,15 @@ import java.util.stream.IntStream;
 /**
  * Gives each key the value that it held when the history began.
  *
- * <p>Unless it is declared, that is a value which was read and never written: the first such value
- * of a register, or the elements with which every read of a list starts. By default they are
- * accepted only if the database appears to be preloaded. No key may have been found empty, the
- * value must not have been written to another key, and it must have been read before a write to its
- * register completed, or the history must append to one such list. That is a guess, so {@link
- * TransactionChecker} does not let INVALID rest on it.
+ * <p>If the user has declared only that there was data, it is a value which was read and never
+ * written: the first such value of a register, or the elements with which every read of a list
+ * starts. So is a value that was read before any client sent it.
  *
- * <p>A value that was read before any client sent it also suggests preloaded data, although a
- * transaction writes it later. It is accepted only if the user has declared such data.
+ * <p>Without a declaration the database is empty. If a register was never found empty, and returned
+ * a value of its own before any write to it completed, that is in doubt. {@link TransactionChecker}
+ * then does not let INVALID rest on it.
  */
 final class InitialStateResolver {
-  /** How strongly a history suggests that the database held undeclared data. */
-  enum Evidence {
-    NONE,
-    /** Unwritten values were read, but look more like corruption. */
-    WEAK,
-    STRONG
-  }
 
   private final Transactions transactions;
   private final VersionTable versions;
@@ -63,10 +54,13 @@ final class InitialStateResolver {
       }
     }
     keysReadAsEmpty.andNot(deleted);
-    if (initial.source != Source.DECLARED) {
+    if (initial.source == Source.UNDECLARED) {
+      transactions.mayBePreloaded =
+          transactions.workload == Workload.WR && looksPreloaded(keysReadAsEmpty);
+    } else if (initial.source != Source.DECLARED) {
+      transactions.mayBePreloaded = true;
       inferPreloadedValues(keysReadAsEmpty);
-      if (!transactions.hasOnlySessionOrder
-          && (initial.source != Source.GUESSED || !transactions.hasUncertainOrder)) {
+      if (!transactions.hasOnlySessionOrder) {
         earlyVersions(keysReadAsEmpty).forEach(this::recordVersionReadBeforeWrite);
       }
     }
@@ -96,14 +90,7 @@ final class InitialStateResolver {
     unwritten.removeIf(version ->
         keysReadAsEmpty.get(versions.keyOf(version))
             || initialValueByKey.containsKey(versions.keyOf(version)));
-    Set<Integer> plausible = unwritten.isEmpty() ? Set.of() : plausiblyPreloaded(unwritten);
-    boolean isGuess = initial.source == Source.GUESSED;
-    transactions.preloadEvidence =
-        !isGuess || !plausible.isEmpty()
-            ? Evidence.STRONG
-            : unwritten.isEmpty() ? Evidence.NONE : Evidence.WEAK;
-    for (int version :
-        !isGuess ? unwritten : keysReadAsEmpty.isEmpty() ? plausible : Set.<Integer>of()) {
+    for (int version : unwritten) {
       if (isList) {
         versions.markPreloaded(version);
       } else {
@@ -161,7 +148,7 @@ final class InitialStateResolver {
   }
 
   private void recordVersionReadBeforeWrite(int key, int version) {
-    transactions.preloadEvidence = Evidence.STRONG;
+
     if (transactions.workload == Workload.WR && initial.source == Source.INFERRED) {
       initialValueByKey.putIfAbsent(key, versions.values.decode(versions.code(version)));
     } else if (transactions.workload == Workload.APPEND && initial.source == Source.UNCONSTRAINED) {
@@ -199,8 +186,13 @@ final class InitialStateResolver {
     return new HashSet<>(first.values());
   }
 
-  /** Returns those of the {@code unwritten} versions that look like preloaded data. */
-  private Set<Integer> plausiblyPreloaded(Set<Integer> unwritten) {
+  /** Returns whether a value that no key was given was read before its register was written. */
+  private boolean looksPreloaded(BitSet keysReadAsEmpty) {
+    if (IntStream.range(0, versions.versionCount()).noneMatch(this::isUnwritten)) {
+      return false;
+    }
+    Set<Integer> unwritten = firstUnwritten();
+    unwritten.removeIf(version -> keysReadAsEmpty.get(versions.keyOf(version)));
     Set<Long> written = new HashSet<>();
     Map<Integer, Integer> firstWritten = new HashMap<>();
     for (int op = 0; op < transactions.operationCount(); op++) {
@@ -214,19 +206,14 @@ final class InitialStateResolver {
       }
     }
     Set<Integer> plausible = new HashSet<>();
-    if (transactions.workload == Workload.WR) {
-      transactions.forEachRead(read -> {
-        int invokedAt = transactionOf(read).invocation();
-        if (unwritten.contains(transactions.value(read))
-            && invokedAt < firstWritten.getOrDefault(transactions.key(read), Transaction.NEVER)) {
-          plausible.add(transactions.value(read));
-        }
-      });
-    } else if (unwritten.stream().map(versions::keyOf).anyMatch(firstWritten::containsKey)) {
-      plausible.addAll(unwritten);
-    }
-    plausible.removeIf(version -> written.contains(versions.code(version)));
-    return plausible;
+    transactions.forEachRead(read -> {
+      int invokedAt = transactionOf(read).invocation();
+      if (unwritten.contains(transactions.value(read))
+          && invokedAt < firstWritten.getOrDefault(transactions.key(read), Transaction.NEVER)) {
+        plausible.add(transactions.value(read));
+      }
+    });
+    return plausible.stream().anyMatch(version -> !written.contains(versions.code(version)));
   }
 
   /** Records the declared elements of lists, and the reads that lack them. */

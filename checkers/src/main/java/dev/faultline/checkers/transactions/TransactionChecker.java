@@ -9,7 +9,6 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryImport;
-import dev.faultline.checkers.history.PresumedOutcomes;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.Dependency;
@@ -90,9 +89,8 @@ public final class TransactionChecker implements Checker {
   }
 
   /**
-   * Returns a checker for a database that began in {@code state}. By default the database is empty,
-   * unless reads return values that no transaction had written. A verdict that then depends on the
-   * initial state is UNKNOWN.
+   * Returns a checker for a database that began in {@code state}. By default the database is empty.
+   * A violation is then UNKNOWN if it depends on that, and the registers look preloaded.
    */
   public TransactionChecker withInitialState(InitialState state) {
     return new TransactionChecker(workload, options, searchesForOrder, showsOrder, state);
@@ -146,8 +144,7 @@ public final class TransactionChecker implements Checker {
       History history = HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON));
       if (history.otherOrder().isPresent()
           || history.doubt().isPresent()
-          || history.origin().stream().anyMatch(origin -> !origin.layout().isEmpty())
-          || PresumedOutcomes.doubt(history).isPresent()) {
+          || history.origin().stream().anyMatch(origin -> !origin.layout().isEmpty())) {
         return check(history, budget);
       }
       transactions = TransactionReader.read(history, workload, initial, firstWindow());
@@ -181,8 +178,7 @@ public final class TransactionChecker implements Checker {
 
   private static boolean mayDependOnInitialState(
       Transactions transactions, TransactionAnalysis analysis) {
-    return transactions.preloadEvidence != InitialStateResolver.Evidence.NONE
-        && !analysis.violations().isEmpty();
+    return transactions.mayBePreloaded && !analysis.violations().isEmpty();
   }
 
   /**
@@ -197,10 +193,7 @@ public final class TransactionChecker implements Checker {
       guessed.markDependsOnInitialState();
       return guessed;
     }
-    // A corrupt value is better reported as such than as a stale read of the initial state.
-    return guessed.transactions.preloadEvidence == InitialStateResolver.Evidence.WEAK
-        ? guessed
-        : unconstrained;
+    return unconstrained;
   }
 
   /** Only the order of a level can show that limited scans have missed nothing. */

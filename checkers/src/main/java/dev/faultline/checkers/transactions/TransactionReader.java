@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +48,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   /** Whether an operation that was left out may have changed any key. */
   private boolean ignoresAllKeys;
 
+  /** For each key of a micro-operation, the key of the first whole transaction that used it. */
+  private final Map<Json, String> databaseByKey = new HashMap<>();
+
   private int eventCount;
   private @Nullable Observations observations;
 
@@ -68,18 +70,16 @@ final class TransactionReader implements HistoryReader.EventVisitor {
 
   static Transactions read(
       History history, Workload workload, InitialState initial, ScanWindow window) {
-    boolean isPresumedEmpty =
+    boolean isStatedEmpty =
         initial.equals(InitialState.UNDECLARED)
             && history.origin().filter(Origin::startsEmpty).isPresent();
     TransactionReader reader =
-        new TransactionReader(workload, isPresumedEmpty ? InitialState.EMPTY : initial, window);
-    reader.transactions.isPresumedEmpty = isPresumedEmpty;
+        new TransactionReader(workload, isStatedEmpty ? InitialState.EMPTY : initial, window);
     for (int event = 0; event < history.size(); event++) {
       reader.event(event, history.event(event), null);
     }
     reader.transactions.hasOnlySessionOrder = !history.hasRealTimeOrder();
-    reader.transactions.hasUncertainOrder =
-        history.otherOrder().isPresent() || isUnordered(history);
+
     reader.transactions.versions.absentText = history.absentValueText();
     if (history.isCutOff()) {
       reader.onTruncated();
@@ -132,6 +132,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
         .sorted(Comparator.comparingInt(Invocation::index))
         .forEach(invocation ->
             parseAndAddTransaction(invocation, Transaction.NEVER, invocation.event()));
+    transactions.isPresumedEmpty = hasRealTimeOrder && initial.equals(InitialState.UNDECLARED);
     // The formats without real-time order define the initial state to be empty.
     InitialStateResolver resolver =
         new InitialStateResolver(
@@ -174,6 +175,16 @@ final class TransactionReader implements HistoryReader.EventVisitor {
               + " is not a transaction; choose the matching --workload or --model");
       return;
     }
+    String database = invocation.event().key();
+    if (database != null && sharesKeyWithOtherDatabase(invoked, database)) {
+      skipUnparsable(
+          invoked,
+          lastEvent,
+          last,
+          HistoryProblems.ENTIRE_TRANSACTION,
+          "the transactions have independent keys; split the history, or use --model multi-register");
+      return;
+    }
     EventType outcome = lastEvent.type() == EventType.INVOKE ? EventType.INFO : lastEvent.type();
     Json value = MicroOperations.withNullValueAddedToDeletes(lastEvent.value());
     if (outcome != EventType.OK) {
@@ -207,6 +218,15 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     } else {
       store(transaction, steps, lastEvent);
     }
+  }
+
+  /** With independent keys, equal keys in micro-operations may name different objects. */
+  private boolean sharesKeyWithOtherDatabase(Json steps, String database) {
+    return Members.elements(steps).stream()
+        .map(Members::elements)
+        .filter(parts -> parts.size() > 1)
+        .anyMatch(parts ->
+            !databaseByKey.computeIfAbsent(parts.get(1), unused -> database).equals(database));
   }
 
   /**
@@ -248,17 +268,5 @@ final class TransactionReader implements HistoryReader.EventVisitor {
                 && lastEvent.meta().members().get(REVISION) instanceof Json.Int header
             ? header.value()
             : Revisions.UNKNOWN);
-  }
-
-  /**
-   * Returns whether the history has no timestamps and all its operations are concurrent, as in a
-   * file without invocations that is ordered by time.
-   */
-  private static boolean isUnordered(History history) {
-    return !history.hasTimes()
-        && IntStream.range(0, history.size())
-            .mapToObj(history::type)
-            .dropWhile(EventType.INVOKE::equals)
-            .noneMatch(EventType.INVOKE::equals);
   }
 }

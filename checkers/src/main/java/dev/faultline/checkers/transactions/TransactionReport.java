@@ -160,8 +160,7 @@ final class TransactionReport {
     if (analysis.transactions.isPresumedEmpty
         && (anomaly == Anomaly.GARBAGE_READ
             || ModelLattice.implied(anomaly).contains(Anomaly.G1C_REALTIME))) {
-      lines.add(
-          "a Jepsen history starts from an empty database; if this one did not, use --initial-state");
+      lines.add("the database is taken to start empty; if it did not, use --initial-state");
     }
     if (analysis.isOneOfSeveralMatchings()) {
       lines.add(

@@ -63,8 +63,8 @@ final class Transactions {
   /** Whether the database is taken to be initially empty only because of the history's format. */
   boolean isPresumedEmpty;
 
-  /** What the history suggests about its undeclared initial state. */
-  InitialStateResolver.Evidence preloadEvidence = InitialStateResolver.Evidence.NONE;
+  /** Whether another initial state may explain the violations. */
+  boolean mayBePreloaded;
 
   private final Map<Integer, Selection> selectionByScanOperation = new HashMap<>();
   private @Nullable AmbiguousReads ambiguousReads;
@@ -102,9 +102,6 @@ final class Transactions {
 
   /** Whether the order of events is meaningful only within each process. */
   boolean hasOnlySessionOrder;
-
-  /** Whether the events may have had another order, as when the file lacks invocations. */
-  boolean hasUncertainOrder;
 
   private boolean hasDisplayableTimes;
 

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.LinearizabilityChecker;
+import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -85,7 +88,8 @@ class AutomaticCheckerTest {
   void unknownOperationsGiveUnknownAndAreNamed() {
     assertThat(check(new Script().did(0, "frob", "1").did(0, "read", "1")).verdict())
         .isEqualTo(
-            Verdict.unknown("no built-in model has the operations frob, read with these values"));
+            Verdict.unknown(
+                "the operations frob, read do not determine a model; no built-in model has them all, so rename them in a mapping, or write a custom model"));
   }
 
   /** Every write changes all rows of a table, and a read finds each. */
@@ -94,19 +98,20 @@ class AutomaticCheckerTest {
     Script script =
         new Script().did(0, "write", "1").did(0, "write", "2").did(1, "read", "[2,2,2]");
     assertThat(check(script).verdict()).isInstanceOf(Verdict.Unknown.class);
-    assertThat(check(script).summary())
-        .startsWith(
-            "INVALID as set, but the history does not show whether that is the intended model. ");
+    assertThat(check(script).summary()).contains("do not determine a model", "--model");
   }
 
   @Test
-  void versionsReturnedByWritesAreCheckedAgainstReads() {
+  void versionsReturnedByWritesAreCheckedOnceTheModelIsDeclared() {
     Script script =
         new Script()
             .did(0, "write", "1", "[1,1]")
             .did(0, "write", "2", "[2,2]")
             .did(1, "read", "[1,1]");
-    assertThat(check(script).verdict()).isEqualTo(Verdict.invalid());
+    Checker declared = new LinearizabilityChecker(Models.named("versioned-register").orElseThrow());
+    assertThat(check(script).summary()).contains("versioned-register");
+    assertThat(declared.check(script.history(), Budget.standard()).verdict())
+        .isEqualTo(Verdict.invalid());
   }
 
   /** Several have a semaphore, and whoever releases it need not have acquired it. */

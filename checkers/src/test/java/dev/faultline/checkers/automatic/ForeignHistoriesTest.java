@@ -26,7 +26,35 @@ class ForeignHistoriesTest {
 
   @TempDir Path directory;
 
-  /** One operation after the other, as {@code f argument -> answer}. */
+  /** The values of the invocation and the completion of each transaction, one after the other. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        // Each independent key is a database of its own.
+        "[1 [[:w 0 1]]]; [2 [[:w 0 2]]]; [1 [[:r 0 nil]]] -> [1 [[:r 0 1]]] | VALID",
+        "[1 [[:w 0 1]]]; [2 [[:w 0 2]]]; [1 [[:r 0 nil]]] -> [1 [[:r 0 2]]] | INVALID",
+        "[1 [[:append 0 1]]]; [2 [[:append 0 2]]]; [1 [[:r 0 nil]]] -> [1 [[:r 0 [1 2]]]] | UNKNOWN",
+        // The answer is for another key.
+        "[[:w 1 1] [:w 2 2]]; [[:r 1 nil]] -> [[:r 2 2]] | UNKNOWN",
+        // The registers may have started as 0.
+        "[[:w 1 1]]; [[:w 1 1]]; [[:r 2 nil]] -> [[:r 2 0]] | UNKNOWN",
+        "[[:write 1 1]]; [[:read 2 nil]] -> [[:read 2 0]] | UNKNOWN"
+      })
+  void noPartOfATransactionIsIgnored(String transactions, String verdict) throws IOException {
+    StringBuilder edn = new StringBuilder();
+    for (String transaction : transactions.split("; ", -1)) {
+      String[] values = transaction.split(" -> ", -1);
+      edn.append("{:process 0 :type :invoke :f :txn :value %s}\n".formatted(values[0]));
+      edn.append("{:process 0 :type :ok :f :txn :value %s}\n".formatted(values[values.length - 1]));
+    }
+    Path file = Files.writeString(directory.resolve("history.edn"), edn);
+
+    assertThat(HistoryFile.open(file).check(new AutomaticChecker()).verdict().word())
+        .isEqualTo(verdict);
+  }
+
+  /** One operation after the other, as {@code f argument -> answer}, after an optional model. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -36,31 +64,32 @@ class ForeignHistoriesTest {
         "add 4 -> 4; read null -> null | INVALID | 4",
         "read null -> null; add 4 -> 4; read null -> [4] | VALID | set",
         "add 4 -> 4; read null -> [4]; read null -> null | INVALID | 4",
-        "read null -> null; transfer {\"from\":0,\"to\":1,\"amount\":1} -> null;"
+        "bank: read null -> null; transfer {\"from\":0,\"to\":1,\"amount\":1} -> null;"
             + " read null -> {\"0\":9,\"1\":1} | VALID | bank",
-        "read null -> {}; transfer {\"from\":0,\"to\":1,\"amount\":1} -> null;"
+        "bank: read null -> {}; transfer {\"from\":0,\"to\":1,\"amount\":1} -> null;"
             + " read null -> {\"0\":9,\"1\":1} | VALID | bank",
         "transfer {\"from\":0,\"to\":1,\"amount\":1} -> null; read null -> {\"0\":9,\"1\":1};"
             + " read null -> {} | INVALID | balances that sum to 0",
         // Additions are answered with the sum, or with what was added, or with something else.
-        "incr null -> 1; incr null -> 2; read null -> 2 | VALID | counter=after",
-        "incr null -> 1; incr null -> 1 | UNKNOWN | INVALID as counter=after",
-        "add 2 -> 2; add 3 -> 5; add 4 -> 9 | VALID | counter=after",
-        "add 2 -> 2; add 3 -> 5; add 4 -> 6 | UNKNOWN | INVALID as counter=after",
-        "add 2 -> 0; add 3 -> 2; add 3 -> 5 | VALID | counter=before",
+        "counter=after: incr null -> 1; incr null -> 2; read null -> 2 | VALID | counter=after",
+        "incr null -> 1; incr null -> 1 | UNKNOWN | do not determine a model",
+        "counter=after: incr null -> 1; incr null -> 1 | INVALID | 1",
+        "counter=after: add 2 -> 2; add 3 -> 5; add 4 -> 9 | VALID | counter=after",
+        "counter=after: add 2 -> 2; add 3 -> 5; add 4 -> 6 | INVALID | 6",
+        "counter=before: add 2 -> 0; add 3 -> 2; add 3 -> 5 | VALID | counter=before",
         "add 2 -> 2; add 3 -> 3; read null -> 5 | VALID | counter:",
-        "add 5 -> 1; add 7 -> 1; read null -> 12 | VALID | counter:",
-        "add 1 -> 1; add 5 -> 3; read null -> 6 | UNKNOWN | VALID as counter,",
-        "SET 1000 -> \"OK\"; INCR null -> 1001; GET null -> \"1001\" | VALID | number-register",
-        "SET 1000 -> \"OK\"; INCR null -> 1001; GET null -> \"1000\" | INVALID | 1000",
-        "INCRBY 2 -> 2; INCRBY 3 -> 5; SET 5 -> 5; cas [5,7] -> true; DEL null -> 1; GET null ->"
+        "counter: add 5 -> 1; add 7 -> 1; read null -> 12 | VALID | counter:",
+        "add 1 -> 1; add 5 -> 3; read null -> 6 | UNKNOWN | do not determine a model",
+        "number-register=after: SET 1000 -> \"OK\"; INCR null -> 1001; GET null -> \"1001\" | VALID | number-register",
+        "number-register=after: SET 1000 -> \"OK\"; INCR null -> 1001; GET null -> \"1000\" | INVALID | 1000",
+        "number-register=after: INCRBY 2 -> 2; INCRBY 3 -> 5; SET 5 -> 5; cas [5,7] -> true; DEL null -> 1; GET null ->"
             + " null; DECR null -> -1 | VALID | number-register=after",
         // A key that is not there, at first and again.
-        "get null -> \"\"; put 7 -> 7; delete null -> null; get null -> \"\" | VALID |"
+        "cas-register=\"\": get null -> \"\"; put 7 -> 7; delete null -> null; get null -> \"\" | VALID |"
             + " cas-register",
-        "get null -> \"\"; put 7 -> 7; delete null -> null; get null -> 7 | INVALID | read 7",
-        "get null -> \"\"; put 7 -> 7; get null -> \"\" | INVALID | read",
-        "get null -> 0; put 7 -> 7; delete null -> null; get null -> null | VALID | cas-register=0",
+        "cas-register=\"\": get null -> \"\"; put 7 -> 7; delete null -> null; get null -> 7 | INVALID | read 7",
+        "cas-register=\"\": get null -> \"\"; put 7 -> 7; get null -> \"\" | INVALID | read",
+        "cas-register=0: get null -> 0; put 7 -> 7; delete null -> null; get null -> null | VALID | cas-register=0",
         "tryLock null -> true; try_acquire null -> false; unlock null -> null; try-lock null ->"
             + " true | VALID | owned-mutex",
         "dequeue null -> null; enqueue 1 -> 1; dequeue null -> 1 | VALID | queue",
@@ -72,14 +101,14 @@ class ForeignHistoriesTest {
         "write 1 -> 1; cas [1,2] -> true; read null -> 2 | VALID | cas-register",
         "acquire null -> true; acquire null -> false; release null -> true | VALID | owned-mutex",
         // Tokens in whatever they are wrapped.
-        "acquire null -> \"5\"; release null -> null; acquire null -> \"4\" | UNKNOWN | with"
+        "fenced-lock: acquire null -> \"5\"; release null -> null; acquire null -> \"4\" | INVALID | with"
             + " token 4",
-        "acquire null -> {\"lock\":\"a\",\"fencing-token\":5}; release null -> null;"
+        "fenced-lock: acquire null -> {\"lock\":\"a\",\"fencing-token\":5}; release null -> null;"
             + " acquire null -> {\"lock\":\"a\",\"fencing-token\":6} | VALID | fenced-lock",
-        "acquire null -> 5.5; release null -> null; acquire null -> 4.5 | UNKNOWN | an integer token",
+        "fenced-lock: acquire null -> 5.5; release null -> null; acquire null -> 4.5 | UNKNOWN | an integer token",
         // Functions in capitals.
         "WRITE 1 -> 1; CAS [1,2] -> true; READ null -> 2 | VALID | cas-register",
-        "SET 1 -> \"OK\"; GET null -> 2 | INVALID | 2",
+        "register: SET 1 -> \"OK\"; GET null -> 2 | INVALID | 2",
         "LOCK null -> true; LOCK null -> false; UNLOCK null -> true | VALID | owned-mutex",
         // Micro-operations in other words.
         "write [[\"W\",1,2]] -> [[\"W\",1,2]]; read [[\"R\",1,null]] -> [[\"R\",1,2]] | VALID |"
@@ -90,13 +119,18 @@ class ForeignHistoriesTest {
             + " | VALID | serializable",
       })
   void isJudgedByWhatItMeans(String operations, String verdict, String told) {
+    String[] parts = operations.split(": ", 2);
     Script script = new Script().key(null);
-    for (String operation : operations.split(";", -1)) {
+    for (String operation : parts[parts.length - 1].split(";", -1)) {
       String[] sides = operation.strip().split(" -> ", -1);
       String[] asked = sides[0].split(" ", 2);
       script.did(0, asked[0], asked[1], sides[1]);
     }
-    CheckResult result = new AutomaticChecker().check(script.history(), Budget.standard());
+    Checker checker =
+        parts.length == 1
+            ? new AutomaticChecker()
+            : new LinearizabilityChecker(Models.named(parts[0]).orElseThrow());
+    CheckResult result = checker.check(script.history(), Budget.standard());
     assertThat(result.verdict().word()).as(result.summary()).isEqualTo(verdict);
     assertThat(result.summary()).contains(told);
   }
@@ -172,9 +206,9 @@ class ForeignHistoriesTest {
   private static String stale(long first, long second, long third, long fourth) {
     return """
     {"process":0,"type":"invoke","f":"write","value":1,"time":%d}
-    {"process":0,"type":"ok","f":"write","value":"OK","time":%d}
+    {"process":0,"type":"ok","f":"write","time":%d}
     {"process":0,"type":"invoke","f":"write","value":2,"time":%d}
-    {"process":0,"type":"ok","f":"write","value":"OK","time":%d}
+    {"process":0,"type":"ok","f":"write","time":%d}
     {"process":1,"type":"invoke","f":"read","value":null,"time":%d}
     {"process":1,"type":"ok","f":"read","value":1,"time":%d}
     """

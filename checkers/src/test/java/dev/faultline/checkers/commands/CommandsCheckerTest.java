@@ -115,6 +115,20 @@ class CommandsCheckerTest {
   }
 
   @Test
+  void aHistoryMayComeWithItsMapping() throws IOException {
+    ran("first_setup", EventType.OK, null);
+    Path own = Files.createDirectories(logs.resolve("commands").resolve(CommandsChecker.HISTORIES));
+    Files.writeString(
+        own.resolve("a.csv"), "op,value,start,end\nput,1,1,2\nget,1,3,4\nget,1,5,6\n");
+    assertThat(check().summary()).contains("do not determine a model");
+
+    Files.writeString(own.resolve("a.csv.map.yaml"), "model: register");
+    assertThat(check().verdict()).isEqualTo(Verdict.valid());
+    Files.writeString(own.resolve("a.csv.map.yaml"), "model: queue");
+    assertThat(check().verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  @Test
   void aCommandMayReadWhatAnotherOneWrote() throws IOException {
     recorded(
         "writer", "1800000000001 1800000000002 read null", "1800000000005 1800000000006 write 7");

@@ -24,7 +24,7 @@ class EdnLinesTest {
 
   /** Not all of these can be keywords. */
   private static final List<String> NAMES =
-      List.of("read", "timed-out", "compare and set", "Timed out (after 5 s", "", "a/b", "7", ":x");
+      List.of("read", "timed-out", "compare and set", "Timed out (after 5 s", "", "a/b", "7", "x:");
 
   @TempDir Path directory;
 
@@ -127,8 +127,7 @@ class EdnLinesTest {
     EdnLines.append(lines, builder.build(), 0, false, Optional.empty());
     assertThat(lines)
         .asString()
-        .contains(
-            ":value [[:append \"x\" 1] [:r 7 nil] [:r \"y\" [1 2]]], :faultline/empty false}");
+        .contains(":value [[:append \"x\" 1] [:r 7 nil] [:r \"y\" [1 2]]]}");
   }
 
   /** Else the two values of a compare-and-set would be a key and a value. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -63,7 +64,7 @@ class HistoryFolderTest {
     assertThatThrownBy(() -> joined(HistoryFolder.files(folder)))
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("0.ndjson: its events have no times")
-        .hasMessageContaining("those of 1.ndjson");
+        .hasMessageContaining("those of other files");
   }
 
   @Test
@@ -73,19 +74,13 @@ class HistoryFolderTest {
     Path producer = write("producer.log", started);
     write("notes.txt", "nothing");
     assertThat(HistoryFolder.files(folder)).containsExactly(consumer, producer);
-    try (InputStream text =
-        HistoryFolder.openMerged(
-            HistoryFolder.files(folder), Optional.empty(), FieldMapping.NONE)) {
+    try (InputStream text = HistoryFolder.openJoined(HistoryFolder.files(folder))) {
       assertThat(new String(text.readAllBytes(), UTF_8)).isEqualTo((started + "\n").repeat(2));
     }
   }
 
   private History joined(List<Path> files) throws IOException {
-    Path whole = folder.resolve("whole");
-    try (InputStream text = HistoryFolder.openMerged(files, Optional.empty(), FieldMapping.NONE)) {
-      Files.write(whole, text.readAllBytes());
-    }
-    return HistoryReader.read(whole);
+    return HistoryFolder.readClients(files, Optional.empty(), Optional.empty(), Mapping.NONE);
   }
 
   private static String event(int process, String type, String f, long time) {

@@ -94,7 +94,7 @@ class HistoryImportTest {
   }
 
   @Test
-  void aNumberAndItsDigitsAreTwoKeys() throws IOException {
+  void aNumberAndItsDigitsMayBeTwoKeys() throws IOException {
     History history =
         read(
             """
@@ -104,8 +104,7 @@ class HistoryImportTest {
             {:process 0, :type :ok, :f :read, :value ["1" nil]}
             """);
     assertThat(history.key(1)).isEqualTo("1");
-    assertThat(history.key(2)).isEqualTo("\"1\"");
-    assertThat(history.key(3)).isEqualTo("\"1\"");
+    assertThat(history.doubt().orElseThrow().what()).contains("may be one key or two");
   }
 
   @Test
@@ -224,11 +223,11 @@ class HistoryImportTest {
     for (String blank : new String[] {"", "\n", " \r\n".repeat(1_000)}) {
       assertThatThrownBy(() -> read(blank))
           .isInstanceOf(HistoryFormatException.class)
-          .hasMessageContaining("h: the file is empty; a history must be NDJSON");
+          .hasMessageContaining("h: the file is empty; a history must be JSON");
     }
     assertThatThrownBy(() -> read("process: 0\ntype: invoke\n"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:1: expected an object, found 'p'; a history must be NDJSON");
+        .hasMessageContaining("h: it is neither in a named format nor a table");
   }
 
   @Test
@@ -301,10 +300,8 @@ class HistoryImportTest {
             "{\"process\":%d,\"type\":\":invoke\",\"f\":\":write\",\"value\":1}",
             "{\"process\":%d,\"type\":\"invoke \",\"f\":\" write\",\"value\":1}",
             "{\"Process\":%d,\"Type\":\"Invoke\",\"F\":\"write\",\"Value\":1}",
-            "{\"client\":%d,\"type\":\"invoke\",\"op\":\"write\",\"value\":1}",
-            "{\"client\":9,\"process\":%d,\"type\":\"invoke\",\"f\":\"write\",\"value\":1}",
             "{\"index\":7,\"process\":%d,\"type\":\"invoke\",\"f\":\"write\",\"value\":1}",
-            "{:client %d, :type :invoke, :f :write, :value 1}")) {
+            "{:process %d, :type :invoke, :f :write, :value 1}")) {
       History history = read(event.formatted(3) + "\n");
       assertThat(history.event(0)).as(event).isEqualTo(Event.invoke(3, "write", null, Json.of(1)));
     }
@@ -330,8 +327,9 @@ class HistoryImportTest {
     assertThatThrownBy(() -> read("[{:process 0, :type :invoke, :f :read}\n 17]"))
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("h:2:2: 17 is not an operation; expected a map");
-    assertThatThrownBy(() -> read("{:process 0, :type :begin, :f :read}"))
-        .hasMessageContaining("h:1:1: type is \"begin\"; it must be invoke, ok, fail or info");
+    assertThatThrownBy(
+            () -> read("{:process 0, :type :invoke, :f :read}\n{:process 0, :type :begin}"))
+        .hasMessageContaining("h:2:1: type is \"begin\"; it must be invoke, ok, fail or info");
     assertThatThrownBy(() -> read("{:type :invoke, :f :read} {:type :invoke, :f :read}"))
         .hasMessageContaining("member \"process\" is missing");
     assertThatThrownBy(() -> read("{:process 0, :type :invoke}"))
@@ -357,9 +355,7 @@ class HistoryImportTest {
   void severalEventsOnOneLineAreNotATornLine() throws IOException {
     String read = "{\"process\":%d,\"type\":\"invoke\",\"f\":\"read\"}";
     assertThat(read(read.formatted(0) + "\r" + read.formatted(1) + "\r").size()).isEqualTo(2);
-    assertThatThrownBy(() -> read(read.formatted(0) + " " + read.formatted(1)))
-        .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:42: expected the end of the input, found '{'");
+    assertThat(read(read.formatted(0) + " " + read.formatted(1)).size()).isEqualTo(2);
   }
 
   @Test

@@ -51,10 +51,10 @@ class HistoryReaderTest {
   }
 
   @Test
-  void needsOnlyFourMembersAndIgnoresUnknownOnes() throws IOException {
+  void needsOnlyFourMembersAndIgnoresAnnotations() throws IOException {
     History history =
         read(
-            "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null,\"mine\":{\"x\":[1]}}\n");
+            "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null,\"debug\":{\"x\":[1]}}\n");
     assertThat(history.event(0))
         .isEqualTo(new Event(0, 0, EventType.INVOKE, "read", null, Json.NULL, null, null, null));
     assertThat(history.counterpart(0)).isEqualTo(-1);
@@ -171,9 +171,9 @@ class HistoryReaderTest {
         "{\"process\":3,\"type\":\"over\",\"f\":\"write\",\"value\":1} | 21 | type is \"over\"",
         "{\"process\":-2,\"type\":\"ok\",\"f\":\"write\",\"value\":1} | 12 | process is -2",
         "{\"process\":3,\"type\":\"ok\",\"f\":\"write\",\"value\":} | 46"
-            + " | expected a value, found '}'",
-        "[1] | 1 | expected an object, found '['",
-        "hello | 1 | expected an object, found 'h'",
+            + " | unexpected character ('}'): expected a value",
+        "[1] | 2 | expected an object",
+        "hello | 1 | unrecognized token 'hello'",
       })
   void refusesWhatIsNoHistory(String line, int column, String problem) throws IOException {
     Path file = file((INVOKE + line + "\n").getBytes(UTF_8));
@@ -217,14 +217,12 @@ class HistoryReaderTest {
   void aDefectOfATakerIsNotTakenForAMistakeOfTheFile() throws IOException {
     Path file = file(INVOKE.getBytes(UTF_8));
     assertThatThrownBy(() ->
-            EventFile.read(
-                file,
-                true,
-                false,
-                new FieldUsage(FieldMapping.NONE),
-                (unused, unused2, unused3) -> {
-                  throw new IllegalArgumentException("a defect");
-                }))
+            EventFile.ofNative(file)
+                .read(
+                    false,
+                    (unused, unused2, unused3) -> {
+                      throw new IllegalArgumentException("a defect");
+                    }))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a defect");
   }

@@ -85,12 +85,17 @@ class HistoryWithinTextTest {
       })
   void aMemberHoldsEvents(String object) throws IOException {
     String events = JSON.strip().replace("}\n", "},\n").replace("3}", "\"a [\\\" {\"}");
-    assertThat(of(object.formatted(events)).read().size()).isEqualTo(2);
+    ForeignFile file = of(object.formatted(events));
+    assertThat(file.read(object.contains("data") ? "rows: .data.events" : "rows: .history").size())
+        .isEqualTo(2);
   }
 
   @Test
   void aMemberHoldsEventsInEdn() throws IOException {
-    assertThat(of("{:name \"x\", :history\n (" + EDN + ")\n :valid? true}").read().size())
+    assertThat(
+            of("{:name \"x\", :history\n (" + EDN + ")\n :valid? true}")
+                .read("rows: .history")
+                .size())
         .isEqualTo(2);
   }
 
@@ -98,29 +103,32 @@ class HistoryWithinTextTest {
   void aMemberHoldsOperations() throws IOException {
     String operation =
         "{\"ClientId\":1,\"Input\":{\"op\":\"write\",\"value\":3},\"Call\":1,\"Return\":2}";
-    assertThat(of("{\"ops\":[" + operation + "]}").read().size()).isEqualTo(2);
+    assertThat(of("{\"ops\":[" + operation + "]}").read("rows: .ops").size()).isEqualTo(2);
   }
 
   @Test
   void theValueOfAnEventIsNoMember() throws IOException {
     History history =
-        of(JSON.replace("3", "[{\"type\": \"ok\"}]").replace("\"f\"", "\"x\": 1, \"f\"")).read();
+        of(JSON.replace("3", "[{\"type\": \"ok\"}]").replace("\"f\"", "\"debug\": 1, \"f\""))
+            .read();
     assertThat(history.size()).isEqualTo(2);
     assertThat(history.f(0)).isEqualTo("write");
   }
 
   @Test
   void anErrorInAJsonMemberHasItsPosition() {
-    assertThatThrownBy(
-            () -> of("{\"é\": 1, \"history\": [{\"type\": \"invoke\", \"process\": 1}]}").read())
+    assertThatThrownBy(() ->
+            of("{\"é\": 1, \"history\": [{\"type\": \"invoke\", \"process\": 1}]}")
+                .read("rows: .history"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:22: member \"f\" is missing");
+        .hasMessageContaining("h:1:23: member \"f\" is missing");
   }
 
   @Test
   void anObjectThatIsCutOffIsReadAsFarAsItGoes() throws IOException {
     History history =
-        of("{\"history\": [" + JSON.replace("}\n", "},\n") + "{\"process\": 1, \"ty").read();
+        of("{\"history\": [" + JSON.replace("}\n", "},\n") + "{\"process\": 1, \"ty")
+            .read("rows: .history");
     assertThat(history.size()).isEqualTo(2);
     assertThat(history.isCutOff()).isTrue();
   }

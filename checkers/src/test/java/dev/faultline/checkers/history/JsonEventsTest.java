@@ -60,9 +60,9 @@ class JsonEventsTest {
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("h:3:9: type is 7; it must be invoke, ok, fail or info");
     assertThatThrownBy(() -> read("[" + EVENTS.getFirst() + ",\n  17]"))
-        .hasMessageContaining("h:2:3: expected an object, found '1'");
-    assertThatThrownBy(() -> read("[" + EVENTS.getFirst() + "]\n{}"))
-        .hasMessageContaining("h:2:1: unexpected text after the array");
+        .hasMessageContaining("h:2:3: expected an object");
+    assertThatThrownBy(() -> read("[" + EVENTS.getFirst() + "]\nthe end\n"))
+        .hasMessageContaining("h:2:1: unrecognized token");
   }
 
   @Test
@@ -70,25 +70,24 @@ class JsonEventsTest {
     History history =
         read(
             """
-            {"ClientId":1,"Input":{"op":"read","key":"x"},"Call":5,"Output":{"value":3},"Return":9}
+            {"ClientId":1,"Input":{"op":"read","key":"x"},"Call":5,"Output":3,"Return":9}
             {"ClientId":1,"Input":{"op":"write","key":"x","value":3},"Call":1,"Output":null,"Return":6}
             {"ClientId":2,"Input":{"op":"write","key":"x","value":4},"Call":7,"Return":9223372036854775807}
-            {"ClientId":2,"Input":{"op":"cas","key":"x","old":3,"new":5},"Call":20,"Output":false,"Return":21}
+            {"ClientId":2,"Input":{"op":"cas","key":"x","value":[3,5]},"Call":20,"Output":false,"Return":21}
             """);
     assertThat(describe(history))
         .containsExactly(
             "1: 1 invoke write x 3",
             "5: 0 invoke read x null",
-            "6: 1 ok write x 3",
+            "6: 1 ok write x null",
             "7: 2 invoke write x 4",
             "9: 0 ok read x 3",
             "20: 2 info write x 4",
             "20: 2 invoke cas x [3,5]",
-            "21: 2 fail cas x [3,5]");
-    assertThat(history.error(7)).extracting(OperationError::code).isEqualTo("compare-failed");
+            "21: 2 ok cas x false");
     assertThatThrownBy(() -> read("{\"Input\":{\"op\":1},\"Call\":5,\"Output\":{},\"Return\":9}"))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("does not name an operation");
+        .hasMessageContaining("is not the name of a function");
   }
 
   @Test

@@ -29,13 +29,21 @@ class OperationTableTest {
   void aRowCanBeAnOperation() throws IOException {
     String rows = "client,op,key,value,call,return\n1,write,x,1,100,200\n1,write,x,2,300,400\n";
     assertThat(of(rows).read().size()).isEqualTo(4);
-    assertThat(of(rows + "2,read,x,,500,\n").judged()).startsWith("VALID");
+    assertThat(of(rows + "2,read,x,,500,\n").judged("model: register")).startsWith("VALID");
   }
 
   @Test
-  void columnsMayHaveAnyNameThatMembersHave() throws IOException {
-    String header = "proc,stage,fn,path,val,ts\n";
+  void namesMayHaveAnyCase() throws IOException {
+    String header = "Process,TYPE,F,Key,Value,Time\n";
     assertThat(of(EVENTS.replaceFirst(".*\n", header)).read().timeNanos(1)).isEqualTo(20);
+  }
+
+  @Test
+  void aCellThatMayMeanNoValueNeedsADeclaration() throws IOException {
+    String table = EVENTS.replace("1,40", "None,40");
+    assertRefused(table, ":5:5: 'None' in the column value may be a string or no value");
+    assertThat(of(table).read("absent: []").value(3)).isEqualTo(Json.of("None"));
+    assertThat(of(table).read("absent: [None]").value(3)).isEqualTo(Json.NULL);
   }
 
   @ParameterizedTest
@@ -84,11 +92,11 @@ class OperationTableTest {
 
   @Test
   void errorsNameTheirLine() {
-    assertRefused(EVENTS + "2,begin,read,x,,50\n", ":6:1: type is \"begin\"");
+    assertRefused(EVENTS + "2,begin,read,x,,50\n", ":6:2: type is \"begin\"");
     assertRefused(
-        EVENTS + "\n2,invoke,read,x,,50,7\n", ":7:21: '7' is in a column that has no header");
-    assertRefused(EVENTS + "2,invoke,write,x,\"1,50\n", ":6:1: unterminated quoted field");
-    assertRefused(EVENTS.replace("key", "f"), ":1:1: two columns are named 'f'");
+        EVENTS + "\n2,invoke,read,x,,50,7\n", ":7:7: '7' is in a column that has no header");
+    assertRefused(EVENTS + "2,invoke,write,x,\"1,50\n", ":6:5: unterminated quoted field");
+    assertRefused(EVENTS.replace("key", "f"), ":1:3: two columns are named 'f'");
   }
 
   private void assertRefused(String content, String message) {

@@ -7,6 +7,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +15,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes operations as some recorder might, with randomly composed names, nesting, times, outcomes
- * and extra fields.
+ * and extra fields. It also writes the mapping that the recorder's author would.
  */
 final class RandomLayout {
   private enum Syntax {
@@ -70,8 +72,8 @@ final class RandomLayout {
   }
 
   /**
-   * Returns one of the words, always the same. Those after a bar are rare, and meant to be unknown
-   * to Faultline.
+   * Returns one of the words, always the same. Those after a bar are rare, and unlike any usual
+   * name.
    */
   private String pick(String words) {
     return choices.computeIfAbsent(
@@ -112,11 +114,7 @@ final class RandomLayout {
       if (isNested && style == Style.FLAG && pick("inner inner both").equals("both")) {
         end.put("ok", Json.of(each.outcome() == Outcome.OK));
       }
-      String[] times =
-          pick(hasEvents
-                  ? "time,time ts,ts call_ns,return_ns | tick,tick"
-                  : "Call,Return call_ns,return_ns start,end invokedAt,completedAt start_us,end_us | t0,t1 start,stop")
-              .split(",", -1);
+      String[] times = timeNames();
       call.put(times[0], time(each.call()));
       if (!hasEvents
           || each.outcome() != Outcome.UNKNOWN
@@ -166,28 +164,20 @@ final class RandomLayout {
   private Map<String, Json> input(Operation each) {
     Map<String, Json> input = new LinkedHashMap<>();
     String f = each.f();
-    boolean usesSynonyms = subject == Subject.STRING || pick("plain synonyms").equals("synonyms");
-    input.put(
-        pick("f op Op operation method | what"),
-        Json.of(usesSynonyms ? f.replace("read", "get").replace("write", "put") : f));
+    input.put(pick("f op Op operation method | what"), Json.of(recordedName(f)));
     String value = pick("value Value val arg input_val | stuff");
     if (f.equals("txn")) {
       input.put(value, steps(each, 0));
       return input;
     }
     input.put(pick("key Key k | slot"), Json.of("k" + each.key()));
-    boolean hasArgument = !f.matches("read|delete|dequeue|pop|acquire|release|generate");
+    boolean hasArgument = hasArgument(f);
     if (hasArgument || writesZeros) {
       input.put(value, value(hasArgument ? each.argument() : 0));
     }
     boolean isConditional = f.equals("cas") || (subject == Subject.GUARDED && hasArgument);
     if (isConditional || writesZeros) {
-      input.put(
-          pick(
-              subject == Subject.GUARDED
-                  ? "version rev expected if_ms guard"
-                  : "expected old from | was"),
-          value(isConditional ? each.expected() : 0));
+      input.put(expectedName(), value(isConditional ? each.expected() : 0));
     }
     return input;
   }
@@ -198,8 +188,7 @@ final class RandomLayout {
     boolean isRead = each.f().equals("read") && subject != Subject.COUNTER;
     boolean isMissing = isOk && isRead && each.result().equals(0);
     String absence = pick("null flag word");
-    String result =
-        pick(isNested ? "value Value result | saw" : "result ret output got output_val | saw");
+    String result = resultName();
     String flag = pick("ok Ok success");
     if (writesZeros) {
       output.put(result, value(0));
@@ -207,8 +196,7 @@ final class RandomLayout {
     if (style == Style.FLAG) {
       output.put(flag, Json.of(isOk));
     }
-    boolean hasCasFlag =
-        subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
+    boolean hasCasFlag = hasCasFlag();
     // A file without any flag could not show a refusal.
     if (hasCasFlag
         && (writesZeros
@@ -265,6 +253,135 @@ final class RandomLayout {
     } else if (style == Style.FLAG && (writesZeros || outcome != Outcome.OK)) {
       output.put(pick("unknown timed_out | unsure"), Json.of(outcome != Outcome.OK));
     }
+  }
+
+  private String[] timeNames() {
+    return pick(hasEvents
+            ? "time,time ts,ts call_ns,return_ns | tick,tick"
+            : "Call,Return call_ns,return_ns start,end invokedAt,completedAt start_us,end_us | t0,t1 start,stop")
+        .split(",", -1);
+  }
+
+  private String expectedName() {
+    return pick(
+        subject == Subject.GUARDED
+            ? "version rev expected if_ms guard"
+            : "expected old from | was");
+  }
+
+  private String resultName() {
+    return pick(isNested ? "value Value result | saw" : "result ret output got output_val | saw");
+  }
+
+  private String recordedName(String f) {
+    boolean usesSynonyms = subject == Subject.STRING || pick("plain synonyms").equals("synonyms");
+    return usesSynonyms ? f.replace("read", "get").replace("write", "put") : f;
+  }
+
+  private boolean hasCasFlag() {
+    return subject == Subject.REGISTER && style != Style.FLAG && pick("result flag").equals("flag");
+  }
+
+  private static boolean hasArgument(String f) {
+    return !f.matches("read|delete|dequeue|pop|acquire|release|generate");
+  }
+
+  /** Returns the mapping of this layout, without a model. */
+  String mapping() {
+    String[] times = timeNames();
+    String type = "." + pick("type event phase");
+    List<String> ignored =
+        new ArrayList<>(List.of(".txid", "." + pick("host latency_ms attempt | mood")));
+    ignored.addAll(List.of(out(pick("found Exists | there")), out(resultName()), ".ok"));
+    ignored.addAll(List.of(out(pick("ok Ok success")), out(pick("unknown timed_out | unsure"))));
+    StringBuilder yaml = new StringBuilder();
+    yaml.append(
+        switch (syntax) {
+          case WRAPPED -> "rows: .history\n";
+          case LOG -> "rows: {pattern: '(?:INFO|(?<ts>\\S+),) (?<json>.*)'}\n";
+          default -> "";
+        });
+    yaml.append("client: .%s\n".formatted(pick("process client ClientId worker")));
+    yaml.append(
+        "time: {call: .%s, return: .%s, unit: %s%s}\n"
+            .formatted(
+                times[0],
+                times[1],
+                timeUnit == 2 ? "ns" : timeUnit == 3 ? "s" : "ms",
+                hasEvents && pick("live live late").equals("late") ? ", order: time" : ""));
+    if (hasEvents) {
+      yaml.append("events: {invoke: {%s: [invoke, call]}}\n".formatted(type));
+      yaml.append("skip: {.note: healed}\n");
+    }
+    yaml.append("absent: [0, '']\nfunctions:\n");
+    Stream.of(subject.functions.split(" ", -1))
+        .distinct()
+        .forEach(f -> yaml.append(functionRule(f, ignored)));
+    yaml.append("outcomes:\n").append(outcomeRules(type));
+    return yaml + "ignore: [" + String.join(", ", ignored) + "]\n";
+  }
+
+  private String functionRule(String f, List<String> ignored) {
+    String value = pick("value Value val arg input_val | stuff");
+    boolean isSplit =
+        isNested
+            && value.equals("value")
+            && (hasArgument(f) || writesZeros)
+            && pick("whole whole split").equals("split");
+    String in = isNested && !isSplit ? "." + pick("Input input request") + "." : ".";
+    String argument = isSplit ? ".args.value" : in + value;
+    ignored.addAll(List.of(argument, in + expectedName()));
+    if (f.equals("cas") || (subject == Subject.GUARDED && hasArgument(f))) {
+      argument = "[" + in + expectedName() + ", " + argument + "]";
+    }
+    boolean hasResult =
+        subject == Subject.MAP
+            || f.matches("read|dequeue|pop|txn|generate|contains|acquire|release")
+            || (f.equals("cas") && !hasCasFlag())
+            || (f.equals("delete") && subject == Subject.EXISTED);
+    return "  - {when: {%s: %s}, f: %s%s, argument: %s, result: %s}\n"
+        .formatted(
+            in + pick("f op Op operation method | what"),
+            recordedName(f),
+            subject == Subject.STRING ? recordedName(f) : f,
+            f.equals("txn") ? "" : ", key: " + in + pick("key Key k | slot"),
+            hasArgument(f) ? argument : "null",
+            hasResult ? out(resultName()) : "none");
+  }
+
+  private String outcomeRules(String type) {
+    String flag = out(pick("ok Ok success"));
+    String status = out(pick("status outcome Status | fate"));
+    List<String> rules =
+        new ArrayList<>(
+            switch (style) {
+              case STATUS ->
+                  List.of(
+                      status + ": [fail, failed, rejected, nope]}, is: fail",
+                      status + ": [info, unknown, timeout, indeterminate, lost]}, is: info");
+              case ERROR ->
+                  List.of(
+                      out(pick("error Err | trouble"))
+                          + ": [timeout, EOF, {}, {code: 14}]}, is: info");
+              case FLAG -> List.of(flag + ": false}, is: info");
+              case TYPE ->
+                  List.of(
+                      ".error: [CasMismatch, compare-failed]}, is: mismatch",
+                      type + ": fail}, is: fail",
+                      type + ": info}, is: info");
+            });
+    if (hasCasFlag()) {
+      String f = pick("f op Op operation method | what");
+      for (String in : List.of(".", "." + pick("Input input request") + ".")) {
+        rules.add("%s%s: cas, %s: [false, null]}, is: mismatch".formatted(in, f, flag));
+      }
+    }
+    return rules.stream().map(rule -> "  - {when: {" + rule + "}\n").collect(Collectors.joining())
+        + "  - {is: ok}\n";
+  }
+
+  private String out(String name) {
+    return (isNested ? "." + pick("Output output response") : "") + "." + name;
   }
 
   private Json steps(Operation each, int seen) {

@@ -38,7 +38,7 @@ class ModelChoiceTest {
     assertThat(suggested(new Script().did(0, "acquire", "null"))).isEqualTo("mutex");
     assertThat(suggested(new Script().did(0, "acquire", "null", "7"))).isEqualTo("mutex");
     assertThat(suggested(new Script().did(0, "dequeue", "null"))).isEqualTo("at-least-once-queue");
-    assertThat(suggested(new Script().did(0, "push", "1"))).isEqualTo("unordered-queue");
+
     assertThat(suggested(new Script().did(0, "add", "1").did(0, "remove", "1"))).isEqualTo("set");
     assertThat(suggested(new Script().did(0, "add", "1").did(0, "add-and-get", "1")))
         .isEqualTo("counter");

@@ -16,31 +16,31 @@ class InitialStateResolverTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "WR | r 1 32, w 1 40, r 1 40 | VALID | 1 key already had a value",
-        "WR | r 1 32, r 2 33, w 1 40, r 1 40, r 2 33 | VALID | 2 keys already had a value",
-        "WR | r 1 32, w 1 40, r 1 32 | INVALID | T1",
-        "WR | w 1 40, r 1 32 | INVALID | garbage-read",
-        "WR | r 1 32, r 1 33, w 1 40 | INVALID | garbage-read",
-        "WR | r 2 null, r 1 32, w 1 40 | UNKNOWN | --initial-state",
-        "WR | r 2 null, r 1 32, w 1 40, r 1 32 | INVALID | Stale read",
-        "WR | r 1 32, r 2 5, w 2 6, w 2 5 | UNKNOWN | --initial-state",
-        "WR | r 1 32, w 2 32, w 1 40 | UNKNOWN | --initial-state",
-        "WR | r 1 32, w 1 40, w 1 32, r 1 32 | UNKNOWN | --initial-state",
-        "WR | r 2 null, r 1 32, w 1 32 | UNKNOWN | --initial-state",
-        "WR | r 1 null, r 1 32, w 1 32 | INVALID | G1c-realtime",
-        "WR | w 1 40, r 1 32, w 1 32 | INVALID | read 1=32",
-        "WR | r 1 32, w 1 32, w 2 5, r 2 null | INVALID | Stale read",
-        "APPEND | r 1 [7], append 1 7, r 1 [7,7] | UNKNOWN | --initial-state",
-        "APPEND | r 1 [7], append 1 7, r 1 [7,7], append 2 5, r 2 [] | INVALID | Stale read",
-        "APPEND | append 1 7, r 1 [7,7] | INVALID | duplicate-elements",
-        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9] | VALID | 1 key already had a value",
-        "APPEND | r 1 [7], append 1 9, r 1 [7,8,9] | INVALID | saw 8 in 1",
-        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9], r 1 [7,8] | INVALID | T1",
-        "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | UNKNOWN | --initial-state",
-        "APPEND | append 1 9, r 1 [9,7] | INVALID | saw 7 in 1",
+        "WR | r 1 32, w 1 40, r 1 40 | UNKNOWN | VALID",
+        "WR | r 1 32, r 2 33, w 1 40, r 1 40, r 2 33 | UNKNOWN | VALID",
+        "WR | r 1 32, w 1 40, r 1 32 | INVALID | INVALID",
+        "WR | w 1 40, r 1 32 | INVALID | INVALID",
+        "WR | r 1 32, r 1 33, w 1 40 | INVALID | INVALID",
+        "WR | r 2 null, r 1 32, w 1 40 | UNKNOWN | VALID",
+        "WR | r 2 null, r 1 32, w 1 40, r 1 32 | INVALID | INVALID",
+        "WR | r 1 32, r 2 5, w 2 6, w 2 5 | UNKNOWN | VALID",
+        "WR | r 1 32, w 2 32, w 1 40 | INVALID | VALID",
+        "WR | r 1 32, w 1 40, w 1 32, r 1 32 | INVALID | VALID",
+        "WR | r 2 null, r 1 32, w 1 32 | INVALID | VALID",
+        "WR | r 1 null, r 1 32, w 1 32 | INVALID | INVALID",
+        "WR | w 1 40, r 1 32, w 1 32 | INVALID | INVALID",
+        "WR | r 1 32, w 1 32, w 2 5, r 2 null | INVALID | INVALID",
+        "APPEND | r 1 [7], append 1 7, r 1 [7,7] | INVALID | UNKNOWN",
+        "APPEND | r 1 [7], append 1 7, r 1 [7,7], append 2 5, r 2 [] | INVALID | INVALID",
+        "APPEND | append 1 7, r 1 [7,7] | INVALID | INVALID",
+        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9] | INVALID | VALID",
+        "APPEND | r 1 [7], append 1 9, r 1 [7,8,9] | INVALID | INVALID",
+        "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9], r 1 [7,8] | INVALID | INVALID",
+        "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | INVALID | VALID",
+        "APPEND | append 1 9, r 1 [9,7] | INVALID | INVALID",
       })
-  void preexistingValuesAreDistinguishedFromGarbage(
-      Workload workload, String operations, String verdict, String told) {
+  void preexistingValuesAreAcceptedOnlyIfDeclared(
+      Workload workload, String operations, String undeclared, String declared) {
     Script script = new Script().key(null);
     for (String operation : operations.split(", ", -1)) {
       String[] words = operation.strip().split(" ", -1);
@@ -51,10 +51,10 @@ class InitialStateResolverTest {
           "[[\"%s\",%s,%s]]".formatted(words[0], words[1], asked),
           "[[\"%s\",%s,%s]]".formatted(words[0], words[1], words[2]));
     }
-    CheckResult result =
-        new TransactionChecker(workload, TransactionOptions.standard())
-            .check(script.history(), Budget.standard());
-    assertThat(result.verdict().word()).as(result.summary()).isEqualTo(verdict);
-    assertThat(result.summary()).contains(told);
+    TransactionChecker checker = new TransactionChecker(workload, TransactionOptions.standard());
+    CheckResult result = checker.check(script.history(), Budget.standard());
+    assertThat(result.verdict().word()).as(result.summary()).isEqualTo(undeclared);
+    result = checker.withInitialState(InitialState.ANY).check(script.history(), Budget.standard());
+    assertThat(result.verdict().word()).as(result.summary()).isEqualTo(declared);
   }
 }

@@ -108,7 +108,7 @@ class TransactionFileTest {
          "type" : "invoke", "f" : "txn" }
         """;
     CheckResult result = check(spaced);
-    assertThat(result.summary()).contains("line 1, column 36: malformed micro-operation");
+    assertThat(result.summary()).contains("line 1, column 37: malformed micro-operation");
     assertThat(
             check("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null}\n").summary())
         .contains("line 1, column 49: operation read is not a transaction");

@@ -3,9 +3,11 @@ package dev.faultline.junit;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.HistoryFile;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -330,6 +332,21 @@ public final class RecordedHistory {
     }
     if (!(result.verdict() instanceof Verdict.Valid)) {
       throw assertionErrorWithFooter(CheckText.of(result, history));
+    }
+  }
+
+  /**
+   * Asserts that a history file of another recorder satisfies the model in its mapping, as {@code
+   * ./faultline check --mapping} does.
+   *
+   * @throws AssertionError if it does not, or if the check is inconclusive
+   * @throws IOException if either file cannot be read or is malformed
+   */
+  public static void assertFileValid(Path history, Path mapping) throws IOException {
+    HistoryFile file = HistoryFile.open(history, mapping);
+    CheckResult result = file.check(new AutomaticChecker());
+    if (!(result.verdict() instanceof Verdict.Valid)) {
+      throw new AssertionError(CheckText.of(result, file.history()));
     }
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.history.History;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RecordedHistoryTest {
 
@@ -39,6 +42,20 @@ class RecordedHistoryTest {
         });
     history.assertLinearizable("cas-register");
     assertThat(history.history().size()).isEqualTo(8 * 50 * 6);
+  }
+
+  @Test
+  void aFileOfAnotherRecorderIsCheckedWithItsMapping(@TempDir Path files) throws IOException {
+    Path table =
+        Files.writeString(
+            files.resolve("ops.csv"), "op,value,result,start,end\nput,1,,1,2\nput,2,,3,4\n");
+    Path register = Files.writeString(files.resolve("register.yaml"), "model: register");
+    Path map = Files.writeString(files.resolve("map.yaml"), "model: map");
+
+    RecordedHistory.assertFileValid(table, register);
+    assertThatThrownBy(() -> RecordedHistory.assertFileValid(table, map))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith("INVALID");
   }
 
   @Test

@@ -7,6 +7,8 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.automatic.SpecialModels;
 import dev.faultline.checkers.history.HistoryFolder;
+import dev.faultline.checkers.history.HistoryFormatException;
+import dev.faultline.checkers.history.MappingProposal;
 import dev.faultline.checkers.history.ReadDeadline;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
@@ -20,6 +22,8 @@ import dev.faultline.results.CheckJson;
 import dev.faultline.results.CycleDiagrams;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.OutputFile;
+import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +45,14 @@ import picocli.CommandLine.Parameters;
     name = "check",
     description = {
       "Check recorded histories for consistency violations.",
-      "Checks linearizability or transactional isolation. Reads Faultline's history.ndjson, Jepsen's EDN histories, logs and store directories, Knossos and Porcupine data, and reports of etcd's robustness tests. Files may be gzipped. The format and the model are detected from the content."
+      "Checks linearizability or transactional isolation. Reads Faultline's history.ndjson, Jepsen's EDN histories, logs and store directories, Knossos and Porcupine data, and reports of etcd's robustness tests. Files may be gzipped. Any other layout needs a mapping, for which it prints a proposal."
     },
     footer = {
       "Examples:",
       "  faultline check history.edn",
       "  faultline check --model cas-register --json a.ndjson b.ndjson",
       "  faultline check --consistency-model serializable txns.edn",
+      "  faultline check --mapping ops.map.yaml ops.csv",
       "",
       "With several files, the exit code is that of the worst result."
     },
@@ -55,7 +61,7 @@ import picocli.CommandLine.Parameters;
       "1:INVALID: a violation was found.",
       "2:UNKNOWN: the check was inconclusive.",
       "130:Interrupted.",
-      "254:Invalid option, or a history could not be read.",
+      "254:Invalid option, or a history is malformed or needs a model or a mapping.",
       "255:Internal error in Faultline."
     })
 final class CheckCommand extends FaultlineCommand {
@@ -81,7 +87,7 @@ final class CheckCommand extends FaultlineCommand {
       paramLabel = "NAME",
       completionCandidates = ModelNames.class,
       description =
-          "Sequential specification for each key: a name from 'list models', or a class that implements Model. Default: detected. If several models fit and their verdicts differ, the result is UNKNOWN and lists them.")
+          "Sequential specification for each key: a name from 'list models', or a class that implements Model. Default: that of the mapping, or of Jepsen's standard function names. If those have several models and their verdicts differ, the result is UNKNOWN and lists them.")
   String model = AUTOMATIC;
 
   @Option(
@@ -154,12 +160,30 @@ final class CheckCommand extends FaultlineCommand {
         throw new UserError("--export", ErrorReport.userMessage(e));
       }
     }
+    model =
+        Objects.requireNonNullElse(
+            readingOptions.model(model.equals(AUTOMATIC) ? null : model), AUTOMATIC);
     HistoryCheck check = newCheck(requestedChecker());
+    noteClientFiles();
     List<ExitCode> codes = new ArrayList<>();
     for (Path file : files) {
       codes.add(checkFileSafely(file, check));
     }
     return ExitCode.worst(codes).status();
+  }
+
+  /** A pattern of the shell passes the files of one history as if they were several. */
+  private void noteClientFiles() {
+    Path folder = files.getFirst().resolveSibling("");
+    try {
+      if (files.size() > 1 && HistoryFolder.files(folder).equals(files)) {
+        new RunOutput(err())
+            .note(
+                "checking each file alone; if they are the clients of one history, pass their directory");
+      }
+    } catch (IOException unused) {
+      // Checking the files reports the error.
+    }
   }
 
   /**
@@ -201,7 +225,7 @@ final class CheckCommand extends FaultlineCommand {
     return new HistoryCheck(
         readingOptions.format(),
         readingOptions.order(),
-        readingOptions.members(),
+        readingOptions.mapping(),
         new LinkedHashSet<>(keys),
         requestedChecker,
         showsOrder,
@@ -290,7 +314,7 @@ final class CheckCommand extends FaultlineCommand {
       return checkAndPrintResult(file, check);
     }
     try (@Nullable StoredRunChecker guarantee =
-        StoredRunChecker.ifHistoryInsufficient(file, plugins).orElse(null)) {
+        StoredRunChecker.ofRun(file, plugins).orElse(null)) {
       return checkAndPrintResult(file, newCheck(guarantee == null ? null : guarantee.checker()));
     } catch (IOException | UserError e) {
       return reportFailure(
@@ -304,8 +328,7 @@ final class CheckCommand extends FaultlineCommand {
   private ExitCode checkAndPrintResult(Path file, HistoryCheck check) {
     try (CheckProgressPrinter display = new CheckProgressPrinter(err(), file);
         HistorySource source =
-            ReadDeadline.within(
-                check.budget().time(), () -> HistorySource.open(file, readingOptions))) {
+            ReadDeadline.within(check.budget().time(), () -> HistorySource.open(file))) {
       try {
         HistoryCheck chosen =
             transactions == null || (transactions.hasOnlySvgOption() && Files.isDirectory(file))
@@ -318,11 +341,38 @@ final class CheckCommand extends FaultlineCommand {
         showSafely(source.name(), checked);
         return ExitCode.of(checked.result().verdict());
       } catch (IOException | UserError e) {
-        return reportFailure(source.name(), e, source.withOriginalName(ErrorReport.userMessage(e)));
+        String message = source.withOriginalName(ErrorReport.userMessage(e));
+        if (e instanceof HistoryFormatException refusal
+            && refusal.needsMapping()
+            && readingOptions.mappingFile == null) {
+          proposeMapping(source, message);
+          return ErrorReport.exitCode(e);
+        }
+        return reportFailure(source.name(), e, message);
       }
     } catch (IOException e) {
       return reportFailure(file, e, ErrorReport.userMessage(e));
     }
+  }
+
+  /** Prints a proposal to standard output, so that redirecting it saves the mapping. */
+  private void proposeMapping(HistorySource source, String problem) throws IOException {
+    String proposal =
+        MappingProposal.of(
+            source.file(), readingOptions.format(), model.equals(AUTOMATIC) ? null : model);
+    String history = source.name().toString();
+    String saved =
+        (source.name().equals(HistorySource.STANDARD_INPUT) ? "history" : history) + ".map.yaml";
+    if (json) {
+      out()
+          .println(CheckJson.error(source.name(), problem + "; run without --json for a proposal"));
+    } else {
+      out().print(proposal);
+      out().flush();
+    }
+    ScreenText.wrap("faultline: ", problem, RunOutput.columns()).forEach(err()::println);
+    err().println("Save the proposed mapping, review it, replace each ?, and run:");
+    err().println("  " + ShellCommand.of(List.of("check", "--mapping", saved, history)));
   }
 
   private void printDeclaredConsistencyModels(HistorySource source, HistoryCheck.Result checked)

@@ -13,7 +13,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.Workload;
@@ -221,8 +221,7 @@ record CheckScreen(PrintWriter out, int width) {
     if (requestedModel == null) {
       return checked.result().details().members().get(CombinedVerdict.CANDIDATES)
               instanceof Json.Obj(Map<String, Json> candidates)
-          ? spellingHint(checked.history()).map(hint -> hint + " Otherwise ").orElse("")
-              + modelChoiceHint(candidates)
+          ? modelChoiceHint(candidates)
           : null;
     }
     History history = checked.history();
@@ -252,15 +251,12 @@ record CheckScreen(PrintWriter out, int width) {
   }
 
   private static String modelChoiceHint(Map<String, Json> verdictsByModel) {
-    return verdictsByModel.isEmpty()
-        ? "choose a model with --model (see 'list models'), or write a custom model"
-        : verdictsByModel.entrySet().stream()
-            .map(candidate ->
-                "%s (%s)"
-                    .formatted(
-                        optionToSelect(candidate.getKey()),
-                        ((Json.Text) candidate.getValue()).value()))
-            .collect(Collectors.joining(" or ", "choose one: ", ""));
+    return verdictsByModel.entrySet().stream()
+        .map(candidate ->
+            "%s (%s)"
+                .formatted(
+                    optionToSelect(candidate.getKey()), ((Json.Text) candidate.getValue()).value()))
+        .collect(Collectors.joining(" or ", "choose one: ", ""));
   }
 
   private static String optionToSelect(String modelOrWorkloadName) {
@@ -277,7 +273,7 @@ record CheckScreen(PrintWriter out, int width) {
       if (history.type(i) == EventType.INVOKE) {
         Call call = new Call(history.f(i), history.value(i), Json.NULL, Call.Answer.UNKNOWN);
         if (Models.problem(requestedModel, call, history.process(i)) != null) {
-          List<String> fitting = Recogniser.recognise(history).candidateNames();
+          List<String> fitting = ModelTable.recognise(history).candidateNames();
           return fitting.isEmpty()
               ? spellingHint(history).orElse(null)
               : "its operations look like those of %s: omit --model, or use %s"

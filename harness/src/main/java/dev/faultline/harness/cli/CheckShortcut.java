@@ -49,6 +49,7 @@ final class CheckShortcut {
   private static boolean trySetOption(CheckCommand command, String option, String value) {
     switch (option) {
       case "--model" -> command.model = value;
+      case "--mapping" -> command.readingOptions.mappingFile = Path.of(value);
       case "--check-time" -> command.timeout = value;
       case "--workload" -> getOrCreateTransactionOptions(command).workload = value;
       case "--consistency-model" -> getOrCreateTransactionOptions(command).models = List.of(value);

@@ -25,10 +25,6 @@ public final class CheckTraining {
   private static final List<String> TEMPLATES =
       List.of(
 """
-{"ClientId":$c,"Input":{"op":"put","key":"k$k","value":$w},"Call":$s,"Output":null,"Return":$e}
-{"ClientId":1$c,"Input":{"op":"get","key":"k$k"},"Call":$s,"Output":{"value":$r},"Return":$e}
-""",
-"""
 w($k,$w,$c,$s)
 r($k,$r,1$c,$e)
 """,
@@ -43,16 +39,49 @@ r($k,$r,1$c,$e)
 {:time $e, :process $c, :type :ok, :f :txn, :value [[:append $w $w] [:r $w [$r]]]}
 """);
 
+  private static final String RECORDS =
+"""
+{"ClientId":$c,"Input":{"op":"put","key":"k$k","value":$w},"Call":$s,"Output":null,"Return":$e}
+{"ClientId":1$c,"Input":{"op":"get","key":"k$k"},"Call":$s,"Output":$r,"Return":$e}
+""";
+
+  private static final String TABLE =
+      """
+      client,op,key,value,result,start,end
+      $c,put,k$k,$w,,$s,$e
+      1$c,get,k$k,,$r,$s,$e
+      """;
+
+  private static final String MAPPING =
+      """
+      model: register
+      client: .ClientId
+      key: .Input.key
+      time: {call: .Call, return: .Return, unit: ns}
+      functions:
+        - {when: {.Input.op: put}, f: write, argument: .Input.value}
+        - {when: {.Input.op: get}, f: read, result: .Output}
+      outcomes: [{when: {.Error: null}, is: ok}]
+      """;
+
   private CheckTraining() {}
 
   /** Writes the histories to the directory {@code args[0]}, checks them, and exits. */
   public static void main(String[] args) throws IOException {
     List<String> command = new ArrayList<>(List.of("check"));
     PrintWriter discard = new PrintWriter(Writer.nullWriter());
+    Path directory = Path.of(args[0]);
+    String mapping = Files.writeString(directory.resolve("mapping"), MAPPING).toString();
+    Main.execute(
+        discard, discard, "check", "--mapping", mapping, write(directory, RECORDS, OPERATIONS, 0));
+    Main.execute(
+        discard, discard, "check", "--model", "register", write(directory, RECORDS, OPERATIONS, 0));
+    Main.execute(
+        discard, discard, "check", "--model", "register", write(directory, TABLE, OPERATIONS, 0));
     for (String template : TEMPLATES) {
-      String valid = write(Path.of(args[0]), template, OPERATIONS, 0);
+      String valid = write(directory, template, OPERATIONS, 0);
       command.add(valid);
-      command.add(write(Path.of(args[0]), template, 2 * KEYS, KEYS));
+      command.add(write(directory, template, 2 * KEYS, KEYS));
       if (template.startsWith("w(")) {
         Main.execute(discard, discard, "check", "--json", "--consistency-model", "causal", valid);
       }

@@ -81,6 +81,9 @@ final class ErrorReport {
         return "'%s' measures Faultline itself and is available only in a source checkout: git clone https://faultline.dev/faultline.git"
             .formatted(argument);
       }
+      if (argument.equals("--member")) {
+        return sentence + "; declare fields with --mapping, or omit both to get a proposal";
+      }
       return sentence + NearestName.hint(argument, names);
     }
     return sentence;

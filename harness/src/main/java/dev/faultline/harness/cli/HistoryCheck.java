@@ -6,7 +6,6 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.history.EventOrder;
-import dev.faultline.checkers.history.FieldMapping;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryExport;
 import dev.faultline.checkers.history.HistoryFolder;
@@ -19,8 +18,9 @@ import dev.faultline.checkers.linearizability.CheckProgress;
 import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.mapping.Mapping;
 import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.Recogniser;
+import dev.faultline.checkers.recognition.ModelTable;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param format the file format; detected from the content if empty
  * @param order how to order events whose timestamps go backwards; if empty, both file order and
  *     time order are considered
- * @param fieldMeanings the user-specified meanings of event fields, by field name
+ * @param mapping what the user has declared about the rows
  * @param keys the keys to check; all if empty
  * @param requestedChecker the checker that the user selected; if null, checkers are detected from
  *     the history
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 record HistoryCheck(
     Optional<HistoryFormat> format,
     Optional<EventOrder> order,
-    FieldMapping fieldMeanings,
+    Mapping mapping,
     Set<String> keys,
     @Nullable Checker requestedChecker,
     boolean showsOrders,
@@ -115,7 +115,9 @@ record HistoryCheck(
    * @throws UserError if an option does not apply to it, such as a key that it does not contain
    */
   Result check(HistorySource source, CheckProgressPrinter display) throws IOException {
-    boolean isPlainNdjson = ReadDeadline.within(budget.time(), () -> isPlainNdjson(source.file()));
+    boolean isPlainNdjson =
+        ReadDeadline.within(
+            budget.time(), () -> source.clientFiles().isEmpty() && isPlainNdjson(source.file()));
     if (isPlainNdjson
         && keys.isEmpty()
         && requestedChecker instanceof TransactionChecker transactions) {
@@ -156,11 +158,7 @@ record HistoryCheck(
   }
 
   private History read(HistorySource source, Budget limit) throws IOException {
-    return ReadDeadline.within(
-        limit.time(),
-        () ->
-            HistoryReadingOptions.read(
-                source.file(), format, order, fieldMeanings, requestedChecker));
+    return ReadDeadline.within(limit.time(), () -> source.read(format, order, mapping));
   }
 
   private LinearizabilityChecker withCheckOptions(
@@ -189,7 +187,7 @@ record HistoryCheck(
     long startNanos = System.nanoTime();
     History history = read(source, budget);
     if (!keys.isEmpty()) {
-      rejectKeysOptionIfTransactional(Recogniser.recognise(history));
+      rejectKeysOptionIfTransactional(ModelTable.recognise(history));
     }
     Set<String> unknown = new TreeSet<>(keys);
     Set<String> known = new HashSet<>();
@@ -209,7 +207,7 @@ record HistoryCheck(
         switch (requestedChecker) {
           case null ->
               CombinedVerdict.of(
-                  recognise(source, history),
+                  requireModel(source, recognise(source, history)),
                   rest,
                   (candidate, remainingBudget) ->
                       configuredCheckerFor(candidate, display).check(history, remainingBudget));
@@ -228,6 +226,14 @@ record HistoryCheck(
   static Recognition recognise(HistorySource source, History history) throws IOException {
     DeclaredGuarantee declared = DeclaredGuarantee.of(source.file());
     return TransactionCheckOptions.readDeclared(() -> declared.recognise(history));
+  }
+
+  private static Recognition requireModel(HistorySource source, Recognition recognition) {
+    if (recognition.candidates().isEmpty() && !recognition.functions().isEmpty()) {
+      throw new UserError(
+          "--model", source.name() + ": " + CombinedVerdict.describeMissingModel(recognition));
+    }
+    return recognition;
   }
 
   /** Returns the error for {@code --keys} on a history of transactions. */
@@ -272,7 +278,7 @@ record HistoryCheck(
   private boolean isPlainNdjson(Path file) throws IOException {
     return export == null
         && order.isEmpty()
-        && fieldMeanings.isEmpty()
+        && mapping.isEmpty()
         && HistoryImport.format(file, format) == HistoryFormat.NDJSON;
   }
 
@@ -303,7 +309,7 @@ record HistoryCheck(
         requestedChecker instanceof LinearizabilityChecker linearizability
             ? parts.check(withCheckOptions(linearizability, display))
             : CombinedVerdict.of(
-                recognition,
+                requireModel(source, recognition),
                 budget,
                 (candidate, remainingBudget) ->
                     switch (configuredCheckerFor(candidate, display)) {

@@ -1,15 +1,11 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
-import dev.faultline.checkers.history.FieldMapping;
-import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormat;
-import dev.faultline.checkers.history.HistoryImport;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
+import dev.faultline.checkers.mapping.Mapping;
+import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.nemeses.NearestName;
@@ -17,10 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -33,10 +26,6 @@ final class HistoryReadingOptions {
   private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
   private static final int SHIFT_PER_SIZE_UNIT = 10;
 
-  /** The meanings whose names are also outcomes, with which a value can be replaced. */
-  private static final List<EventMember> OUTCOME_WORDS =
-      List.of(EventMember.UNKNOWN, EventMember.SUCCESS, EventMember.ERROR, EventMember.FOUND);
-
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
   private static final long MIN_UNITLESS_BYTES = 1L << 20;
 
@@ -44,7 +33,7 @@ final class HistoryReadingOptions {
       names = "--format",
       paramLabel = "NAME",
       description =
-          "Format of the files: ndjson, json, edn, jepsen-log or plume. Default: detected.")
+          "Format of the files: ndjson, json, edn, jepsen-log, plume or csv. Default: detected.")
   @Nullable String format;
 
   @Option(
@@ -55,13 +44,13 @@ final class HistoryReadingOptions {
   @Nullable String orderedBy;
 
   @Option(
-      names = "--member",
-      paramLabel = "NAME=MEANING",
-      split = ",",
+      names = "--mapping",
+      paramLabel = "FILE",
       description =
-          "Meaning of a field in the events, such as got=answer or zone=key. NAME=nothing ignores the field, and NAME:VALUE=WORD replaces a value, as in Op:0=get. Default: inferred from its name; the verdict is UNKNOWN if an unrecognized field could matter.")
-  List<String> members = List.of();
+          "YAML file that declares the model and the fields of a history. A file in an unknown layout needs one; without it, a proposal is printed.")
+  @Nullable Path mappingFile;
 
+  private @Nullable Mapping mapping;
   private boolean isVerbatim;
 
   Optional<HistoryFormat> format() {
@@ -79,68 +68,34 @@ final class HistoryReadingOptions {
             parseChoice("--ordered-by", orderedBy, EventOrder::fromLabel, EventOrder.labels()));
   }
 
-  /** Returns the meanings of event fields given with {@code --member}, by field name. */
-  FieldMapping members() {
-    Map<String, Map<String, Json>> replacements = new LinkedHashMap<>();
-    Map<String, EventMember> meanings = new LinkedHashMap<>();
-    for (String member : members) {
-      int equals = member.lastIndexOf('=');
-      if (equals <= 0) {
-        throw new UserError(
-            "--member",
-            "'" + member + "' is not NAME=MEANING; write, for example, " + member + "=answer");
+  /** Returns the mapping given with {@code --mapping}, or else an empty one. */
+  Mapping mapping() {
+    if (mapping == null) {
+      try {
+        mapping = mappingFile == null ? Mapping.NONE : Mapping.read(mappingFile);
+      } catch (IOException e) {
+        throw new UserError("--mapping", ErrorReport.userMessage(e));
       }
-      int colon = member.indexOf(':');
-      String target = member.substring(equals + 1).strip();
-      if (colon > 0
-          && colon < equals
-          && EventMember.fromLabel(target)
-              .filter(meaning -> !OUTCOME_WORDS.contains(meaning))
-              .isEmpty()) {
-        replacements
-            .computeIfAbsent(member.substring(0, colon).strip(), unused -> new LinkedHashMap<>())
-            .put(
-                member.substring(colon + 1, equals),
-                target.matches("null|true|false") ? JsonReader.parse(target) : Json.of(target));
-        continue;
-      }
-      meanings.put(
-          member.substring(0, equals).strip(),
-          parseChoice(
-              "--member",
-              member.substring(equals + 1),
-              EventMember::fromLabel,
-              EventMember.labels()));
     }
-    return new FieldMapping(
-        meanings, replacements, isVerbatim && !meanings.containsValue(EventMember.VALUE));
+    return isVerbatim ? mapping.verbatim() : mapping;
+  }
+
+  /**
+   * Returns the model that {@code --model} or the mapping names. Returns null for neither, and for
+   * a kind of transactions, which the checker takes from the history.
+   */
+  @Nullable String model(@Nullable String option) {
+    String declared = mapping().model().orElse(null);
+    if (declared != null && option != null && !declared.equals(option)) {
+      throw new UserError("--model", "the mapping declares the model " + declared + "; remove one");
+    }
+    return declared == null ? option : Workload.named(declared).isPresent() ? null : declared;
   }
 
   /** Adapts the reading to {@code checker}: a custom model receives what was recorded. */
   void readFor(@Nullable Checker checker) {
     isVerbatim =
         checker instanceof LinearizabilityChecker linearizable && linearizable.hasCustomModel();
-  }
-
-  /**
-   * Reads a history. Models that were written for earlier releases expect the arguments of the
-   * built-in ones, and get those if they reject what was recorded.
-   */
-  static History read(
-      Path file,
-      Optional<HistoryFormat> format,
-      Optional<EventOrder> order,
-      FieldMapping mapping,
-      @Nullable Checker checker)
-      throws IOException {
-    History history = HistoryImport.read(file, format, order, mapping);
-    if (mapping.isVerbatim()
-        && checker instanceof LinearizabilityChecker custom
-        && !custom.supports(history)) {
-      History converted = HistoryImport.read(file, format, order, mapping.withVerbatim(false));
-      return custom.supports(converted) ? converted : history;
-    }
-    return history;
   }
 
   static <T> T parseChoice(

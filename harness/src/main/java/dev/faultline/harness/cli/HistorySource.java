@@ -1,13 +1,19 @@
 package dev.faultline.harness.cli;
 
 import com.google.common.io.ByteStreams;
+import dev.faultline.checkers.history.EventOrder;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
+import dev.faultline.checkers.history.HistoryFormat;
+import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A history that the user named, together with a file from which it can be read repeatedly.
@@ -16,10 +22,16 @@ import java.util.List;
  * temporary file, which is deleted on close, or else when the JVM exits.
  *
  * @param name the name to show in messages
+ * @param clientFiles the files of a directory with one per client, of which {@code file} is the
+ *     first
  */
-record HistorySource(Path name, Path file) implements AutoCloseable {
+record HistorySource(Path name, Path file, List<Path> clientFiles) implements AutoCloseable {
 
   static final Path STANDARD_INPUT = Path.of("-");
+
+  private HistorySource(Path name, Path file) {
+    this(name, file, List.of());
+  }
 
   /**
    * Opens a file, a pipe, {@code -} for standard input, or a directory that contains a history: a
@@ -28,15 +40,17 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    *
    * @throws IOException if the input can be read only once and cannot be copied
    */
-  static HistorySource open(Path input, HistoryReadingOptions readingOptions) throws IOException {
+  static HistorySource open(Path input) throws IOException {
     if (input.equals(STANDARD_INPUT)) {
       return new HistorySource(input, copyToTempFile(input, System.in));
     }
     if (Files.isDirectory(input)) {
       List<Path> files = HistoryFolder.files(input);
+      if (files.size() > 1 && !HistoryFolder.areParts(files)) {
+        return new HistorySource(input, files.getFirst(), files);
+      }
       if (files.size() > 1) {
-        try (InputStream all =
-            HistoryFolder.openMerged(files, readingOptions.order(), readingOptions.members())) {
+        try (InputStream all = HistoryFolder.openJoined(files)) {
           return new HistorySource(input, copyToTempFile(input, all));
         }
       }
@@ -49,6 +63,14 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
       }
     }
     return new HistorySource(input, input);
+  }
+
+  /** Reads the history. */
+  History read(Optional<HistoryFormat> format, Optional<EventOrder> order, Mapping mapping)
+      throws IOException {
+    return clientFiles.isEmpty()
+        ? HistoryImport.read(file, format, order, mapping)
+        : HistoryFolder.readClients(clientFiles, format, order, mapping);
   }
 
   private static Path copyToTempFile(Path displayName, InputStream content) throws IOException {
@@ -80,12 +102,12 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    * gave.
    */
   String withOriginalName(String text) {
-    return text.replace(file.toString(), name.toString());
+    return clientFiles.isEmpty() ? text.replace(file.toString(), name.toString()) : text;
   }
 
   @Override
   public void close() {
-    if (!file.equals(name)) {
+    if (!file.equals(name) && clientFiles.isEmpty()) {
       boolean unused = file.toFile().delete(); // On failure, deleteOnExit tries again.
     }
   }

@@ -6,8 +6,8 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
+import dev.faultline.checkers.automatic.SpecialModels;
 import dev.faultline.checkers.history.EventOrder;
-import dev.faultline.checkers.history.FieldMapping;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.history.HistoryFormat;
@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ final class ReportCommand extends FaultlineCommand {
       names = "--model",
       paramLabel = "NAME",
       completionCandidates = ModelNames.class,
-      description = "Sequential specification for a history, as in 'check'. Default: detected.")
+      description = "Sequential specification for a history, as in 'check'.")
   @Nullable String model;
 
   @Option(
@@ -87,7 +88,7 @@ final class ReportCommand extends FaultlineCommand {
   public Integer call() throws IOException {
     Optional<HistoryFormat> format = readingOptions.format();
     Optional<EventOrder> order = readingOptions.order();
-    FieldMapping unusedButValid = readingOptions.members();
+    model = readingOptions.model(model);
     Checker checker = checkerFromOptions();
     for (Path path : inputs) {
       out()
@@ -110,7 +111,9 @@ final class ReportCommand extends FaultlineCommand {
     }
     return model == null
         ? new AutomaticChecker()
-        : new LinearizabilityChecker(Checkers.model(model, plugins));
+        : SpecialModels.named(model)
+            .orElseGet(() ->
+                new LinearizabilityChecker(Checkers.model(Objects.requireNonNull(model), plugins)));
   }
 
   /**
@@ -155,7 +158,7 @@ final class ReportCommand extends FaultlineCommand {
       Path path, Optional<HistoryFormat> format, Optional<EventOrder> order, Checker checker)
       throws IOException {
     readingOptions.readFor(checker);
-    try (HistorySource source = HistorySource.open(path, readingOptions)) {
+    try (HistorySource source = HistorySource.open(path)) {
       String name = String.valueOf(source.name().getFileName());
       Path page = reportPath(source.name(), name);
       // The names of several inputs may differ only in their extensions.
@@ -164,9 +167,7 @@ final class ReportCommand extends FaultlineCommand {
         page = page.resolveSibling(longer);
       }
       OutputFile output = OutputFile.of(page, OutputKind.REPORT, inputs);
-      History history =
-          HistoryReadingOptions.read(
-              source.file(), format, order, readingOptions.members(), checker);
+      History history = source.read(format, order, readingOptions.mapping());
       CheckResult result =
           EtcdReportWatchChecker.check(
               check(source, format, history, checker),

@@ -74,7 +74,7 @@ final class TransactionCheckOptions {
       names = "--initial-state",
       paramLabel = "STATE",
       description =
-          "What the database held before the first transaction: empty, any, or a JSON object of keys and values. Default: inferred.")
+          "What the database held before the first transaction: empty, any, or a JSON object of keys and values. Default: empty.")
   @Nullable String initialState;
 
   @Option(

@@ -35,8 +35,6 @@ class CheckSoundnessTest {
   private static final String RECORD = "{`op`:`write`,`value`:1,`call`:1,`return`:2}\n";
   private static final String ETCD =
       "{`Input`:{`Type`:`%s`,`Txn`:null,`Range`:{`Start`:`a`}},`Call`:1,`Output`:{%s},`Return`:2}\n";
-  private static final String AMBIGUOUS_READ =
-      "{`Input`:`read`,`Output`:{`value`:0,`ok`:false},`Call`:3,`Return`:4}\n{`Input`:`read`,`Output`:{`value`:1,`ok`:true},`Call`:5,`Return`:6}\n";
 
   @TempDir Path directory;
 
@@ -45,10 +43,6 @@ class CheckSoundnessTest {
         WRITE + "1 invoke read\n1 ok read\n",
         WRITE + "1 invoke read\n1 ok read 1 2\n",
         "INFO jepsen.util - 0 :invoke :write 1\nINFO jepsen.util - 0 :ok :write 1\nINFO other - 1 :ok :read 2\n",
-        EVENTS + "{`process`:`a`,`type`:`reply`,`f`:`read`,`value`:2}\n",
-        EVENTS
-            + "{`process`:0,`type`:`invoke`,`f`:`read`}\n{`process`:0,`type`:`ok`,`value`:1,`result`:2}\n",
-        RECORD.replace("}", ",`success`:`maybe`}"),
         ETCD.formatted("range", "`Range`:{`More`:true}"),
         ETCD.formatted("range", "`Revision`:1"),
         ETCD.formatted("range", "`Range`:{}") + ETCD.formatted("hash", ""));
@@ -71,6 +65,10 @@ class CheckSoundnessTest {
     return Stream.of(
         "{`a`:" + list + ",`b`:" + list + "}",
         edn + edn,
+        EVENTS + "{`process`:`a`,`type`:`reply`,`f`:`read`,`value`:2}\n",
+        EVENTS
+            + "{`process`:0,`type`:`invoke`,`f`:`read`}\n{`process`:0,`type`:`ok`,`value`:1,`result`:2}\n",
+        RECORD.replace("}", ",`success`:`maybe`}"),
         "app: " + EVENTS.replace('\n', ' '),
         "[[{`events`:[[`w`,0,1],[`d`,0,1]],`committed`:true}]]",
         "[[{`events`:[[`w`,0,1]],`committed`:true},{`ops`:[[`r`,0,2]]}]]");
@@ -85,24 +83,26 @@ class CheckSoundnessTest {
   @Test
   void aDirectoryAccountsForAllOfItsFiles() throws IOException {
     file("client-1.json", RECORD);
-    file("client-2.json", AMBIGUOUS_READ);
+    file("client-2.json", "{`op`:`read`,`value`:0,`ok`:false,`call`:3,`return`:4}\n");
     String all = directory.toString();
-    assertThat(run("check", all).out()).startsWith("UNKNOWN").contains("--member");
-    assertThat(run("check", "--member", "ok=found", all).out()).startsWith("INVALID");
-    assertThat(run("check", "--member", "ok=success", all).out()).startsWith("VALID");
+    String mapping = "model: register\noutcomes: [{when: {.ok: false}, is: %s}, {is: ok}]";
+    assertThat(run("check", all).status()).isEqualTo(254);
+    assertThat(run("check", "--mapping", file("m.yaml", mapping.formatted("absent")), all).out())
+        .startsWith("INVALID");
+    file("client-3.json", "{`op`:`read`,`value`:1,`call`:5,`return`:6}\n");
+    String unknown = file("m.yaml", mapping.formatted("info"));
+    assertThat(run("check", "--mapping", unknown, all).out()).startsWith("VALID");
     file("final.json", RECORD);
-    assertThat(run("check", "--member", "ok=success", all).out())
+    assertThat(run("check", "--mapping", unknown, all).out())
         .startsWith("UNKNOWN")
         .contains("final.json");
   }
 
-  @ParameterizedTest
-  @CsvSource({"5, write, cas-register", "5, add, counter", "[5], add, set"})
-  void earlierDataIsInvalidOnlyUnderADeclaredModel(String value, String f, String model)
-      throws IOException {
-    String file = file("h", "0 invoke read\n0 ok read " + value + "\n" + WRITE.replace("write", f));
-    assertThat(run("check", file).out()).startsWith("UNKNOWN").contains("--model " + model);
-    assertThat(run("check", "--model", model, file).out()).startsWith("INVALID");
+  @Test
+  void earlierDataIsInvalidOnlyUnderADeclaredModel() throws IOException {
+    String file = file("h", "0 invoke read\n0 ok read 5\n" + WRITE);
+    assertThat(run("check", file).out()).startsWith("UNKNOWN").contains("--model cas-register");
+    assertThat(run("check", "--model", "cas-register", file).out()).startsWith("INVALID");
   }
 
   @ParameterizedTest
@@ -142,6 +142,8 @@ class CheckSoundnessTest {
     assertThat(
             run(
                     "check",
+                    "--model",
+                    "register",
                     file("h", RECORD + "{`op`:`read`,`value`:2,`call`:4,`return`:5}\n{`op`:`wri"))
                 .out())
         .startsWith("UNKNOWN")
@@ -153,10 +155,12 @@ class CheckSoundnessTest {
     assertThat(
             run(
                     "check",
+                    "--model",
+                    "cas-register",
                     file(
                         "h",
                         RECORD
-                            + "{`op`:`cas`,`old`:1,`new`:2,`ok`:false,`err`:`timeout`,`call`:4,`return`:5}"))
+                            + "{`op`:`cas`,`value`:[1,2],`result`:false,`error`:`timeout`,`call`:4,`return`:5}"))
                 .out())
         .startsWith("VALID");
   }
@@ -255,6 +259,7 @@ class CheckSoundnessTest {
         "a",
         "a --json b",
         "--model bank=1 --check-time 2s a",
+        "--mapping m a",
         "--workload wr a --consistency-model causal"
       })
   void theShortcutParsesLikePicocli(String line) {

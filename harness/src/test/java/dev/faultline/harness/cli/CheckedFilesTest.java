@@ -62,10 +62,11 @@ class CheckedFilesTest {
     try {
       System.setIn(new ByteArrayInputStream(CheckCommandTest.QUEUE.formatted("1").getBytes(UTF_8)));
       assertThat(run("check", "-").out()).startsWith("VALID  -: ");
-      System.setIn(new ByteArrayInputStream("[17]".getBytes(UTF_8)));
+      System.setIn(
+          new ByteArrayInputStream("[{:process 0 :type :invoke :f :read} 17]".getBytes(UTF_8)));
       Ran refused = run("check", "-");
       assertThat(refused.status()).isEqualTo(254);
-      assertThat(refused.err()).startsWith("faultline: -:1:2: 17 is not an operation");
+      assertThat(refused.err()).startsWith("faultline: -:1:38: 17 is not an operation");
     } finally {
       System.setIn(before);
     }

@@ -73,22 +73,11 @@ class GeneratedMapsTest {
   }
 
   @Test
-  void putsWithoutAnyResultAreNoViolation() throws IOException {
-    String history =
-        Layout.OMITTED_RESULTS.update(1, 0, 1) + Layout.OMITTED_RESULTS.update(2, 0, 2);
-    Path file = Files.writeString(directory.resolve("history"), history);
+  void aDeclaredModelIsFinal() throws IOException {
+    String history = Layout.NULL_RESULTS.update(1, 0, 1) + Layout.NULL_RESULTS.update(2, 0, 2);
+    String file = Files.writeString(directory.resolve("history"), history).toString();
 
-    assertThat(run("check", "--model", "map", file.toString()).status()).isEqualTo(2);
-  }
-
-  @Test
-  void theRemedyForAFieldWithThePreviousValueWorks() throws IOException {
-    String history = Layout.NULL_RESULTS.update(1, 0, 1) + Layout.NULL_RESULTS.update(2, 1, 2);
-    String file =
-        Files.writeString(directory.resolve("history"), history.replace("result", "prev"))
-            .toString();
-
-    assertThat(run("check", file).out()).contains("--member prev=answer");
-    assertThat(run("check", "--model", "map", "--member", "prev=answer", file).status()).isZero();
+    assertThat(run("check", "--model", "map", file).status()).isEqualTo(1);
+    assertThat(run("check", "--model", "register", file).status()).isZero();
   }
 }

@@ -51,12 +51,8 @@ class GeneratedTryLocksTest {
       String file = write(seed, history(new SplittableRandom(seed), kind, 40, isFaulty));
 
       var result = run("check", "--model", kind.model, file);
-      int inferred = run("check", file).status();
-
-      boolean isInferred = kind == Kind.OWNED || kind == Kind.FENCED;
-      if (result.status() != (isFaulty ? 2 : 0)
-          || (inferred != result.status() && (isInferred || inferred != 2))) {
-        wrong.add(Files.readString(Path.of(file)) + result.out() + "inferred: " + inferred);
+      if (result.status() != (isFaulty ? 2 : 0)) {
+        wrong.add(Files.readString(Path.of(file)) + result.out());
       } else if (isFaulty) {
         String weaker = kind.model + (kind.permits > 1 ? "," : "=") + "spurious";
         assertThat(result.out()).contains(weaker);
@@ -85,12 +81,17 @@ class GeneratedTryLocksTest {
             .replace("false", refused)
             .replace('`', '"');
     String file = write(0, history);
-    String refusal = "result:" + refused.replace("`", "") + "=false";
-    String members = refusal + ",result:" + granted.replace("`", "") + "=true";
+    String mapping =
+        """
+        model: owned-mutex
+        functions:
+          - {when: {.result: %s}, f: .op, result: false}
+          - {f: .op}
+        """
+            .formatted(refused.replace("`", ""));
 
-    assertThat(run("check", "--member", refusal, file).out())
-        .contains("--member NAME:VALUE=true or =false");
-    assertThat(run("check", "--member", members, file).status()).isZero();
+    assertThat(run("check", "--model", "owned-mutex", file).out()).contains("use a mapping");
+    assertThat(run("check", "--mapping", write(1, mapping), file).status()).isZero();
   }
 
   private String write(int seed, String history) throws IOException {

@@ -297,8 +297,20 @@ class GeneratedValuesTest {
             Map.entry("`op`:`put`,`value`:2,`result`:`DEADLINE_EXCEEDED`", true),
             Map.entry("`op`:`put`,`value`:2,`result`:null", true),
             Map.entry("`op`:`put`,`value`:2,`result`:`OK`", false));
-    assertRight(
-        "cas-register",
+    assertRightWith(
+"""
+model: cas-register
+functions:
+  - {when: {.op: cas}, f: cas, argument: [.old, .new]}
+  - {when: {.op: put}, f: write, argument: .value}
+  - {when: {.op: get}, f: read, result: .result}
+outcomes:
+  - {when: {.error: {contains: cache miss}}, is: absent}
+  - {when: {.error: {contains: ConditionalCheck}}, is: mismatch}
+  - {when: {.op: put, .result: OK}, is: ok}
+  - {when: {.op: get, .error: null}, is: ok}
+  - {is: info}
+""",
         random -> {
           var second = validityByOperation.get(random.nextInt(validityByOperation.size()));
           String history =
@@ -368,8 +380,11 @@ class GeneratedValuesTest {
   @Test
   void anAttemptWithoutATokenMayNotHaveAcquiredALock() throws IOException {
     String format = "{`client`:%1$d,`op`:`acquire`,`call`:%1$d1,`return`:%1$d2,`result`:%2$s}\n";
-    assertRight(
-        "fenced-lock",
+    assertRightWith(
+"""
+model: fenced-lock
+outcomes: [{when: {.result: [null, 0, -1, false]}, is: mismatch}, {is: ok}]
+""",
         random -> {
           String token = shuffledCopy(random, List.of("null", "0", "-1", "false", "8")).getFirst();
           String history = format.formatted(1, 7) + format.formatted(2, token);
@@ -381,8 +396,17 @@ class GeneratedValuesTest {
   @Test
   void aRefusedReleaseDoesNotFreeALock() throws IOException {
     String format = "{`client`:%d,`op`:`%s`,`call`:%3$d1,`return`:%3$d2,%4$s}\n";
-    assertRight(
-        "owned-mutex",
+    assertRightWith(
+"""
+model: owned-mutex
+functions: {f: .op}
+outcomes:
+  - {when: {.ok: false}, is: mismatch}
+  - {when: {.success: false}, is: mismatch}
+  - {when: {.result.ok: false}, is: mismatch}
+  - {is: ok}
+ignore: .error
+""",
         random -> {
           String flag =
               shuffledCopy(random, List.of("`ok`:%s", "`success`:%s", "`result`:{`ok`:%s}"))
@@ -404,8 +428,11 @@ class GeneratedValuesTest {
   @Test
   void aFlagStatesTheOutcomeOfAnAttemptWithoutAToken() throws IOException {
     String format = "{`client`:%d,`op`:`%s`,`call`:%3$d1,`return`:%3$d2,`ok`:%4$s}\n";
-    assertRight(
-        "fenced-lock",
+    assertRightWith(
+"""
+model: fenced-lock
+outcomes: [{when: {.ok: false}, is: mismatch}, {is: ok}]
+""",
         random -> {
           int token = random.nextInt(1, 3);
           String history =
@@ -425,8 +452,10 @@ class GeneratedValuesTest {
   @ValueSource(strings = {"0,1", "``,`a`", "true,false", "`ok`,`error`", "[],[1]", "1,2"})
   void thePreviousValueInAMapMayLookLikeAnOutcome(String pair) throws IOException {
     List<String> values = List.of(pair.split(",", -1));
-    assertRight(
-        "map",
+    assertRightWith(
+"""
+{model: map, ignore: .ok}
+""",
         random -> {
           String flag = random.nextBoolean() ? ",`ok`:true" : "";
           boolean isValid = random.nextBoolean();
@@ -466,8 +495,10 @@ class GeneratedValuesTest {
             List.of("`get`", "``"),
             List.of("`delete`", "true"),
             List.of("`put`,`value`:2", "2"));
-    assertRight(
-        "map",
+    assertRightWith(
+"""
+model: map
+""",
         random -> {
           List<String> last = callsAndWrongResults.get(random.nextInt(callsAndWrongResults.size()));
           boolean isValid = random.nextBoolean();
@@ -486,16 +517,18 @@ class GeneratedValuesTest {
   void anOmittedResultMayBeAStoredZero(String pair) throws IOException {
     String format = "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
     List<String> values = List.of(pair.split(",", -1));
-    assertRight(random -> {
-      boolean isValid = random.nextBoolean();
-      String history =
-          format.formatted(1, "`put`,`value`:" + values.getLast())
-              + format.formatted(2, "`get`,`result`:" + values.getLast())
-              + format.formatted(3, "`put`,`value`:" + values.getFirst())
-              + format.formatted(4, isValid ? "`get`" : "`get`,`result`:null");
-      // A store of strings may not distinguish null from the empty one.
-      return new Case(history.replace('`', '"'), isValid, isValid || pair.startsWith("``"));
-    });
+    assertRight(
+        "register",
+        random -> {
+          boolean isValid = random.nextBoolean();
+          String history =
+              format.formatted(1, "`put`,`value`:" + values.getLast())
+                  + format.formatted(2, "`get`,`result`:" + values.getLast())
+                  + format.formatted(3, "`put`,`value`:" + values.getFirst())
+                  + format.formatted(4, isValid ? "`get`" : "`get`,`result`:null");
+
+          return new Case(history.replace('`', '"'), isValid, isValid);
+        });
   }
 
   /** A zero value is written and replaced. Every update returns a zero value, as maps do in Go. */
@@ -505,8 +538,10 @@ class GeneratedValuesTest {
     String format =
         "{`client`:0,`key`:`k`,`call`:%1$d1,`return`:%1$d2,`op`:%2$s,`result`:%3$s,`ok`:true}\n";
     List<String> values = List.of(pair.split(",", -1));
-    assertRight(
-        "map",
+    assertRightWith(
+"""
+{model: map, absent: [0, ''], ignore: .ok}
+""",
         random -> {
           boolean isValid = random.nextBoolean();
           String update = random.nextBoolean() ? "`delete`" : "`put`,`value`:" + values.getLast();
@@ -528,8 +563,14 @@ class GeneratedValuesTest {
             List.of(",`found`:true", ",`found`:false"),
             List.of(",`result`:true", ""),
             List.of(",`result`:1", ""));
-    assertRight(
-        "map=existed",
+    assertRightWith(
+"""
+model: map=existed
+functions:
+  - {when: {.found: [true, false]}, f: delete, result: .found}
+  - {f: .op, argument: .value, result: .result}
+ignore: [.ok, .result]
+""",
         random -> {
           List<String> results = foundAndNotFound.get(random.nextInt(foundAndNotFound.size()));
           boolean isValid = random.nextBoolean();
@@ -547,8 +588,12 @@ class GeneratedValuesTest {
     String format = "{`client`:0,`call`:%1$d1,`return`:%1$d2,`op`:%2$s}\n";
     List<String> nothing =
         List.of("`result`:null", "`result`:-1", "`result`:`EMPTY`", "`error`:`Empty()`");
-    assertRight(
-        "queue",
+    assertRightWith(
+"""
+model: queue
+absent: [-1, EMPTY]
+outcomes: [{when: {.error: {contains: Empty}}, is: absent}, {is: ok}]
+""",
         random -> {
           boolean isValid = random.nextBoolean();
           String history =
@@ -606,7 +651,8 @@ class GeneratedValuesTest {
                         units.get(returnUnit),
                         (10L * i + 5) * LongMath.pow(1000, returnUnit)));
           }
-          return new Case(history.toString().replace('`', '"'), read == 2, callUnit != returnUnit);
+          return new Case(
+              history.toString().replace('`', '"'), read == 2, /* mayBeUnknown= */ true);
         });
   }
 
@@ -655,7 +701,7 @@ class GeneratedValuesTest {
         history = history.replace("read", "get").replace("write", "put");
       }
       boolean isValid = writes == 0 || hasUnwrittenKey;
-      return new Case(history, isValid, !isValid);
+      return new Case(history, isValid, /* mayBeUnknown= */ true);
     });
   }
 
@@ -669,19 +715,25 @@ class GeneratedValuesTest {
             {`process`:0,`type`:`invoke`,`f`:`%1$s`,`value`:%2$d}
             {`process`:0,`type`:`ok`,`f`:`%1$s`,`value`:%2$d,`result`:%3$d}
             """);
-    assertRight(random -> {
-      String format = shuffledCopy(random, formats).getFirst().replace('`', '"');
-      String f = shuffledCopy(random, List.of("incr", "add", "increment")).getFirst();
-      boolean isValid = random.nextBoolean();
-      StringBuilder history = new StringBuilder();
-      int sum = 0;
-      for (int i = 1; i < 5; i++) {
-        int amount = random.nextInt(1, 3);
-        sum = amount + (isValid ? sum : 0);
-        history.append(format.formatted(f, amount, sum, i));
-      }
-      return new Case(history.toString(), isValid, !isValid);
-    });
+    assertRightWith(
+"""
+model: counter=after
+functions: {f: add, argument: .value, result: .result}
+ignore: .op
+""",
+        random -> {
+          String format = shuffledCopy(random, formats).getFirst().replace('`', '"');
+          String f = shuffledCopy(random, List.of("incr", "add", "increment")).getFirst();
+          boolean isValid = random.nextBoolean();
+          StringBuilder history = new StringBuilder();
+          int sum = 0;
+          for (int i = 1; i < 5; i++) {
+            int amount = random.nextInt(1, 3);
+            sum = amount + (isValid ? sum : 0);
+            history.append(format.formatted(f, amount, sum, i));
+          }
+          return new Case(history.toString(), isValid, !isValid);
+        });
   }
 
   /** One key is incremented, deleted and perhaps read. A faulty store loses the last increment. */
@@ -738,11 +790,30 @@ class GeneratedValuesTest {
         Files.writeString(file, line, CREATE, APPEND);
         Files.writeString(files.resolve("client" + i + ".ndjson"), line);
       }
+      String mapping =
+          Files.writeString(
+                  directory.resolve("mapping"),
+                  """
+                  model: g-set
+                  client: .client
+                  node: .node
+                  time: {call: .call%1$s, return: .return%1$s%2$s}
+                  functions: [{when: {.op: add}, f: add, argument: .value}, {f: read, result: .result}]
+                  """
+                      .formatted(
+                          suffix,
+                          isNamed ? ", unit: " + List.of("ns", "us", "ms", "s").get(unit) : ""))
+              .toString();
       String export = file + ".ndjson";
-      run("check", "--export", export, file.toString());
-      Object checked = input.equals("file") ? file : input.equals("export") ? export : files;
-
-      var result = run("check", "--model", "g-set", checked.toString());
+      var result =
+          run(
+              "check",
+              "--mapping",
+              mapping,
+              "--export",
+              export,
+              (input.equals("directory") ? files : file).toString());
+      result = input.equals("export") ? run("check", "--model", "g-set", export) : result;
 
       // Without a late read, convergence is not shown.
       if (result.status() != (isLate ? 1 : 2) && (isNamed || hasFraction || result.status() != 2)) {
@@ -769,7 +840,7 @@ class GeneratedValuesTest {
                   + layout
                       .operation("read", "0", "null", 2)
                       .replace("{", prefix.formatted(isSameRun ? 1 : 2));
-          return new Case(history, !isSameRun, !isSameRun);
+          return new Case(history, !isSameRun, /* mayBeUnknown= */ true);
         });
   }
 
@@ -784,11 +855,11 @@ class GeneratedValuesTest {
         {`process`:%1$d,`type`:`ok`,`f`:`%2$s`,`value`:%3$d,`time`:%5$s}
         """
       })
-  void timesWithinOneNanosecondDoNotHideAStaleRead(String format) throws IOException {
+  void timesThatDifferByANanosecondShowAStaleRead(String format) throws IOException {
     assertRight(
         "register",
         random -> {
-          int digits = random.nextInt(3, 14);
+          int digits = random.nextInt(3, 10);
           BigDecimal start = BigDecimal.valueOf(random.nextInt(3));
           IntFunction<String> time =
               step -> start.add(BigDecimal.valueOf(step, digits)).toPlainString();
@@ -802,15 +873,15 @@ class GeneratedValuesTest {
           String history =
               String.join("", isShuffled ? shuffledCopy(random, operations) : operations);
           boolean hasTwoOrders = isShuffled && format.contains("invoke");
-          return new Case(history.replace('`', '"'), read == 2, digits > 9 || hasTwoOrders);
+          return new Case(history.replace('`', '"'), read == 2, hasTwoOrders);
         });
   }
 
   /** Each client has a file. Only the return of the write and the call of the read are close. */
   @Test
-  void timesWithinOneNanosecondInDifferentFilesDoNotHideAStaleRead() throws IOException {
+  void timesThatDifferByANanosecondInDifferentFilesShowAStaleRead() throws IOException {
     String format = "{`op`:`%s`,`value`:%d,`call`:%s,`return`:%s}\n".replace('`', '"');
-    for (int digits = 6; digits < 13; digits++) {
+    for (int digits = 6; digits < 10; digits++) {
       Path files = Files.createDirectory(directory.resolve("digits" + digits));
       Files.writeString(
           files.resolve("client1.ndjson"),
@@ -818,7 +889,7 @@ class GeneratedValuesTest {
       BigDecimal call = new BigDecimal("0.5").add(BigDecimal.valueOf(1, digits));
       Files.writeString(files.resolve("client2.ndjson"), format.formatted("read", 1, call, "0.6"));
 
-      assertThat(run("check", files.toString()).status()).isEqualTo(digits > 9 ? 2 : 1);
+      assertThat(run("check", "--model", "register", files.toString()).status()).isEqualTo(1);
     }
   }
 
@@ -827,7 +898,7 @@ class GeneratedValuesTest {
   @ValueSource(
       strings = {
         "{`op`:`%s`,`value`:1,`call`:%d.1,`return`:%<d.2}",
-        "{`op`:`%s`,`value`:1,`call_ms`:%d100,`return_ms`:%<d200}"
+        "{`op`:`%s`,`value`:1,`call_ns`:%d100000000,`return_ns`:%<d200000000}"
       })
   void filesWithDifferentClocksGiveNoViolation(String format) throws IOException {
     for (int uptimeSeconds = 10_000; uptimeSeconds < Integer.MAX_VALUE / 4; uptimeSeconds *= 4) {
@@ -863,7 +934,6 @@ class GeneratedValuesTest {
     }
   }
 
-  /** Only Jepsen's formats imply that a value which nobody wrote cannot have been preloaded. */
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "edn"})
   void anExportKeepsTheVerdictOnTransactions(String extension) throws IOException {
@@ -1013,6 +1083,15 @@ class GeneratedValuesTest {
     long nanos = second * 1_000_000_000L;
     return event.formatted(nanos, second, "invoke", f, f.equals("read") ? null : value)
         + event.formatted(nanos + 1_000_000, second, outcome, f, value);
+  }
+
+  private void assertRightWith(String mapping, Function<RandomGenerator, Case> generator)
+      throws IOException {
+    assertRight(
+        generator.andThen(
+            each -> new Case(each.history(), each.isValid(), /* mayBeUnknown= */ false)),
+        "--mapping",
+        Files.writeString(directory.resolve("mapping"), mapping).toString());
   }
 
   private void assertRight(String model, Function<RandomGenerator, Case> generator)

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.cli.OracleCheck.Interval;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,21 +35,42 @@ class ImporterOracleTest {
   enum Format {
     NDJSON("", JSON, ""),
     ARRAY("[", JSON, "]"),
-    WRAPPED("{`test`:1,`events`:[", JSON, "]}"),
+    WRAPPED("{`test`:1,`events`:[", JSON, "]}", "rows: .events"),
     MARKDOWN("A bug:\n~~~\n", JSON, "\n~~~"),
-    APPLICATION_LOG("", "12:00 app: " + JSON, ""),
-    OTHER_NAMES("", "{`client`:`c$p`,`phase`:`$y`,`op`:`$f`,`data`:$v,`host`:`h`}", ""),
+    APPLICATION_LOG("", "12:00 app: " + JSON, "", "rows: {pattern: '.* app: (?<json>.*)'}"),
+    OTHER_NAMES(
+        "",
+        "{`client`:`c$p`,`phase`:`$y`,`op`:`$f`,`data`:$v,`host`:`h`}",
+        "",
+        """
+        client: .client
+        events: {invoke: {.phase: invoke}}
+        functions: {f: .op, argument: .data, result: .data}
+        outcomes: [{when: {.phase: ok}, is: ok}, {is: info}]
+        ignore: .host
+        """),
     JEPSEN_EDN("", EDN, ""),
     JEPSEN_LOG("", "INFO [worker] jepsen.print: $p\t:$y\t:$f\t$v", ""),
     JEPSEN_TEXT("", "$p\t:$y\t:$f\t$v", ""),
     JEPSEN_NUMBERED("", "  $t\t$p :$y :$f $v", ""),
     JEPSEN_WORDS("", "$p $y $f $v", ""),
     EVENT_TABLE("process,type,f,value\n", "$p,$y,$f,$v", ""),
-    RECORD_TABLE("client;op;value;start;end;timed_out\n", "$p;$f;$v;$t;$e;$u", ""),
+    RECORD_TABLE(
+        "client;op;value;start;end;timed_out\n",
+        "$p;$f;$v;$t;$e;$u",
+        "",
+        "outcomes: [{when: {.timed_out: true}, is: info}, {is: ok}]"),
     RECORDS(
         "",
         "{`ClientId`:1,`Input`:{`op`:`$f`,`key`:`x`,`value`:$a},`Call`:$t,`Output`:{`value`:$v,`unknown`:$u},`Return`:$e}",
-        ""),
+        "",
+        """
+        key: .Input.key
+        time: {call: .Call, return: .Return}
+        functions: {f: .Input.op, argument: .Input.value, result: .Output.value}
+        outcomes: [{when: {.Output.unknown: true}, is: info}, {is: ok}]
+        ignore: .ClientId
+        """),
     PORCUPINE_PAGE(
         "<html>\nconst data = [{`History`:[",
         "{`ClientId`:$p,`Start`:$t,`End`:$n,`Description`:`$d`}",
@@ -58,7 +80,15 @@ class ImporterOracleTest {
     final String entry;
     final String after;
 
+    /** Empty for a named format. */
+    final String mapping;
+
     Format(String before, String entry, String after) {
+      this(before, entry, after, "");
+    }
+
+    Format(String before, String entry, String after, String mapping) {
+      this.mapping = mapping;
       this.before = before;
       this.entry = entry;
       this.after = after;
@@ -97,6 +127,10 @@ class ImporterOracleTest {
   @ParameterizedTest
   @EnumSource
   void registers(Format format) throws IOException {
+    List<String> options = new ArrayList<>(List.of("--model", "cas-register"));
+    if (!format.mapping.isEmpty()) {
+      options.add("--mapping=" + Files.writeString(directory.resolve("mapping"), format.mapping));
+    }
     OracleCheck check = new OracleCheck(directory);
     for (int i = 0; i < OracleCheck.HISTORIES; i++) {
       List<Integer> times = new ArrayList<>(IntStream.rangeClosed(1, 12).boxed().toList());
@@ -126,8 +160,7 @@ class ImporterOracleTest {
       check.expect(
           OracleCheck.isLinearizable(0, operations),
           format.before + body + format.after + "\n",
-          "--model",
-          "cas-register");
+          options.toArray(String[]::new));
     }
     check.assertBothVerdictsOccurred();
   }

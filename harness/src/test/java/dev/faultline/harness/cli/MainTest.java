@@ -64,7 +64,7 @@ class MainTest {
     String garbage = write("garbage.ndjson", "{\"process\":0,\"type\":\"invoke\"\nnonsense\n{}\n");
     Ran ran = run("check", garbage, write("good.ndjson", WRITE_THEN_READ.formatted("1")));
     assertThat(ran.status()).isEqualTo(254);
-    assertThat(ran.err()).contains(garbage + ":1:");
+    assertThat(ran.err()).contains(garbage + ":2:1:");
     assertThat(ran.out()).contains("VALID");
   }
 

@@ -41,6 +41,7 @@ class NamedOutputsTest {
           "--chaos-file",
           "--commands",
           "--file",
+          "--mapping",
           "--old-program",
           "--plan",
           "--plugin",

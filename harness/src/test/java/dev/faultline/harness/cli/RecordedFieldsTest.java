@@ -53,12 +53,15 @@ class RecordedFieldsTest {
     }
   }
 
+  /** The output of a file that is refused starts with the model of a proposal. */
   @ParameterizedTest
   @CsvFileSource(resources = "/recorded-fields/expected.tsv", delimiter = '\t')
   void getsItsVerdict(String verdict, String arguments) {
     String line =
         "check src/test/resources/recorded-fields/"
-            + arguments.replace("SEATS", Seats.class.getName());
+            + arguments
+                .replace("SEATS", Seats.class.getName())
+                .replace("--mapping ", "--mapping src/test/resources/recorded-fields/");
 
     assertThat(run(line.split(" ", -1)).out()).startsWith(verdict);
   }

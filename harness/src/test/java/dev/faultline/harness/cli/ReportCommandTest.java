@@ -26,7 +26,7 @@ class ReportCommandTest {
     Path invalid = Files.writeString(scratch.resolve("h.jsonl"), history.formatted("null"));
     Path valid = Files.writeString(scratch.resolve("h.ndjson"), history.formatted(1));
 
-    run("report", invalid.toString(), valid.toString());
+    run("report", "--model", "register", invalid.toString(), valid.toString());
 
     assertThat(scratch.resolve("h.html")).content().contains("<title>INVALID");
     assertThat(scratch.resolve("h.ndjson.html")).content().contains("<title>VALID");

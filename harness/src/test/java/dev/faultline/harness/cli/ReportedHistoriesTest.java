@@ -32,7 +32,8 @@ class ReportedHistoriesTest {
       clock-order.edn             | | UNKNOWN | line 5: time goes back
       clock-order.edn             | --ordered-by time | VALID | cas-register
       txn-under-read-write.edn    | | VALID   | strict-serializable
-      begins-with-0.edn           | | VALID   | cas-register=0
+      begins-with-0.edn           | | UNKNOWN | cas-register=0
+      begins-with-0.edn           | --model cas-register=0 | VALID | cas-register=0
       nemesis-start-stop.edn      | --model cas-register | INVALID | 7 at 9.000 s, but no client wrote that value
       jepsen-0.3.log              | | VALID   | 1 operation
       jepsen-console.log          | | INVALID | read 4
@@ -50,9 +51,8 @@ class ReportedHistoriesTest {
       lock-owner.edn              | | UNKNOWN | --model owned-mutex
       elle-27.edn                 | --workload append --linearizable-keys | INVALID | versions of 1 form a cycle
       etcd-robustness-operations.json | | VALID | etcd-kv
-      etcdreg.edn                 | | VALID   | versioned-register
       etcdreg.edn                 | --model versioned-register | VALID | versioned-register
-      causalrev.edn               | | VALID   | set
+      causalrev.edn               | --model set | VALID   | set
       ratio.edn                   | | VALID   | 1 operation
       both.edn                    | | VALID   | 1 operation
       int-and-float.ndjson        | | VALID   | 2 operations
@@ -62,7 +62,7 @@ class ReportedHistoriesTest {
       jepsen-print.log            | | VALID   | 2 operations
       console-lein-test.log       | | VALID   | 2 operations
       fence-in-map.edn            | --model fenced-lock | INVALID | acquired the lock with token 4 at #
-      fence-in-map.edn            | | UNKNOWN | INVALID as fenced-lock
+      fence-in-map.edn            | | UNKNOWN | does not use the result
       etcd-report-watch           | | INVALID | skipped key2="2" at revision 3
       used-database.ndjson        | | UNKNOWN | --model cas-register=found
       used-database.ndjson        | --model cas-register=found | VALID | 4 operations
@@ -76,7 +76,8 @@ class ReportedHistoriesTest {
       filtered-index.ndjson       | | VALID   | 2 operations
       epoch-ms.ndjson             | | INVALID | 5.0 s after the write of 2
       nemesis-map.edn             | | INVALID | n3 killed from 1.0 s
-      server-reply.ndjson         | | INVALID | client 0  write  1  ok
+      server-reply.ndjson         | --model register | UNKNOWN | only some calls of write
+      server-reply.ndjson         | --mapping src/test/resources/reported/verdicts/no-results.map.yaml | INVALID | client 0  write  1  ok
       """;
 
   @ParameterizedTest
@@ -97,7 +98,8 @@ class ReportedHistoriesTest {
   @MethodSource("verdicts")
   void getTheExpectedVerdict(String file, String options, String right) {
     List<String> arguments = new ArrayList<>(List.of("check"));
-    arguments.addAll(options.isEmpty() ? List.of() : Arrays.asList(options.split(" ", -1)));
+    String located = options.replace("--mapping ", "--mapping " + VERDICTS + "/");
+    arguments.addAll(options.isEmpty() ? List.of() : Arrays.asList(located.split(" ", -1)));
     arguments.add(VERDICTS.resolve(file).toString());
     Ran ran = run(arguments.toArray(String[]::new));
     assertThat(ran.status()).as(ran.out() + ran.err()).isBetween(0, 2);

@@ -38,13 +38,13 @@ class SampleHistoriesTest {
           final-read.edn        | | INVALID | did not return 2
           garbage-element.edn   | --workload append --initial-state empty | INVALID | garbage-read
           garbage-element.edn   | --workload append | INVALID | --initial-state
-          rec-exists.ndjson     | | VALID   | cas-register
-          set-in-map.edn        | | VALID   | set
+          rec-exists.ndjson     | --mapping rec-exists.map.yaml | VALID | register
+          set-in-map.edn        | --mapping set-in-map.map.yaml | VALID   | set
           set-in-map.edn        | --model g-counter | UNKNOWN | must return an integer
           offset-twice.edn      | | INVALID | offset 0 holds two messages
-          cas-old-new.ndjson    | | VALID   | 3 operations
-          record-pending.ndjson | | VALID   | 3 operations
-          json-in-log.log       | | VALID   | 3 operations
+          cas-old-new.ndjson    | --mapping cas-old-new.map.yaml | VALID   | 3 operations
+          record-pending.ndjson | --model register | VALID   | 3 operations
+          json-in-log.log       | --mapping json-in-log.map.yaml | VALID   | 3 operations
           queue-read.edn        | | VALID   | queue
           queue-read.edn        | --consistency-model serializable | UNKNOWN | not transactions
           """)
@@ -52,7 +52,10 @@ class SampleHistoriesTest {
       throws URISyntaxException {
     Path samples = Path.of(Objects.requireNonNull(getClass().getResource("/histories")).toURI());
     List<String> arguments = new ArrayList<>(List.of("check", samples.resolve(file).toString()));
-    arguments.addAll(options == null ? List.of() : List.of(options.split(" ", -1)));
+    arguments.addAll(
+        options == null
+            ? List.of()
+            : List.of(options.replace("--mapping ", "--mapping " + samples + "/").split(" ", -1)));
     Ran ran = run(arguments.toArray(String[]::new));
     assertThat(ran.out())
         .as(ran.err())

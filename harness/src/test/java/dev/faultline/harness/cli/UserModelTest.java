@@ -55,12 +55,20 @@ class UserModelTest {
 
   @Test
   @Tag("nightly")
-  void aModelThatRejectsTheRecordedInputGetsItsValue() throws IOException {
-    Path file =
+  void aMappingChoosesWhatAModelGetsOfTheInput() throws IOException {
+    String file =
         write(
-            "{\"Input\":{\"op\":\"withdraw\",\"key\":\"a\",\"value\":5},\"Call\":1,\"Return\":2}\n");
+                "{\"Input\":{\"op\":\"withdraw\",\"value\":5},\"Output\":null,\"Call\":1,\"Return\":2}\n")
+            .toString();
+    Path mapping =
+        Files.writeString(
+            directory.resolve("mapping"),
+            "model: Account\nfunctions: {f: .Input.op, argument: .Input.value, result: .Output}");
 
-    assertThat(run("check", "--plugin", plugin, "--model", "Account", file.toString()).out())
+    assertThat(run("check", "--plugin", plugin, "--model", "Account", file).out())
+        .startsWith("UNKNOWN")
+        .contains("no amount");
+    assertThat(run("check", "--plugin", plugin, "--mapping", mapping.toString(), file).out())
         .startsWith("INVALID")
         .contains("withdraw 5");
   }

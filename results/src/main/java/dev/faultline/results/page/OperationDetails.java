@@ -3,7 +3,6 @@ package dev.faultline.results.page;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.checkers.history.StatedResult;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.LinkedHashMap;
@@ -50,10 +49,8 @@ record OperationDetails(int firstRow, List<Row> rows) {
     Map<String, String> metadata = new LinkedHashMap<>();
     if (history.meta(completion) instanceof Json.Obj(Map<String, Json> members)) {
       members.forEach((name, value) -> metadata.put(name, toTruncatedJson(value)));
-      metadata.remove(StatedResult.MEMBER);
     }
-    Json result =
-        StatedResult.ABSENT.isIn(history.meta(completion)) ? Json.NULL : history.value(completion);
+    Json result = history.value(completion);
     OperationError error = history.error(completion);
     return new Row(
         request,

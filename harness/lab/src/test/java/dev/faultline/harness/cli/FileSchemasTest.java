@@ -7,6 +7,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import dev.faultline.checkers.mapping.Mapping;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.PlanJson;
@@ -74,6 +75,39 @@ class FileSchemasTest {
           .isNotEmpty()
           .allSatisfy(file -> assertThat(errors("plan", Files.readString(file))).isEmpty());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''                        | x: 1
+          /properties/rows/anyOf/2  | 'rows: {x: 1}'
+          /properties/time          | 'time: {x: 1}'
+          /properties/events        | 'events: {x: 1}'
+          /definitions/function     | 'functions: {x: 1}'
+          /definitions/outcome      | 'outcomes: {x: 1}'
+          """)
+  void mappingSchemaHasExactlyTheKeysThatTheReaderAccepts(String pointer, String yaml) {
+    JsonNode schema = new JsonMapper().readTree(SCHEMAS.resolve("mapping.schema.json"));
+    String message =
+        String.valueOf(catchThrowable(() -> Mapping.parse(yaml, "mapping")).getMessage());
+    assertThat(message.replaceFirst(".*; use ", "").split(", "))
+        .containsExactlyInAnyOrderElementsOf(schema.at(pointer + "/properties").propertyNames());
+  }
+
+  @Tag("nightly")
+  @Test
+  void storedMappingsAndTheDocumentedExampleAreValid() throws IOException {
+    String manual = Files.readString(ROOT.resolve("docs/reference/history-formats.md"));
+    String example = manual.split("```yaml", -1)[1].split("```", -1)[0];
+    assertThat(Mapping.parse(example, "example").functions()).hasSize(3);
+    assertThat(errors("mapping", example)).isEmpty();
+    assertThat(errors("mapping", example.replace("is: info", "is: maybe"))).isNotEmpty();
+    assertThat(files("harness/src/test/resources", ".map.yaml"))
+        .isNotEmpty()
+        .allSatisfy(file -> assertThat(errors("mapping", Files.readString(file))).isEmpty());
   }
 
   private static void assertCurrent(String file, String expected) throws IOException {

@@ -6,7 +6,6 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.Scenario;
@@ -31,28 +30,19 @@ import java.util.function.Consumer;
 public record StoredRunChecker(Checker checker, URLClassLoader plugins) implements AutoCloseable {
 
   /**
-   * Returns the checker of the run in {@code path} if the history alone does not determine the
-   * guarantees to check. That is the case for a plugin's workload, and for the isolation level of
-   * transactions.
+   * Returns the checker of the run in {@code path}. Its scenario records the model and the
+   * guarantees, which the history alone does not determine.
    *
    * @param plugins jars that contain the workload and replace the run's original plugins
-   * @return the checker; empty if {@code path} contains no run or its history is sufficient
+   * @return the checker; empty if {@code path} contains no run
    * @throws UserError if the workload is not available
    */
-  public static Optional<StoredRunChecker> ifHistoryInsufficient(Path path, List<Path> plugins)
-      throws IOException {
+  public static Optional<StoredRunChecker> ofRun(Path path, List<Path> plugins) throws IOException {
     Path file = path.resolve("scenario.yaml");
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
-    Scenario scenario = Reanalysis.scenario(file, plugins);
-    StoredRunChecker loaded = of(scenario);
-    if (WorkloadCatalog.isBuiltIn(scenario.workload())
-        && !(loaded.checker() instanceof TransactionChecker)) {
-      loaded.close();
-      return Optional.empty();
-    }
-    return Optional.of(loaded);
+    return Optional.of(of(Reanalysis.scenario(file, plugins)));
   }
 
   /**

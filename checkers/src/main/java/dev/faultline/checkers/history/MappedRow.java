@@ -1,0 +1,178 @@
+package dev.faultline.checkers.history;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.mapping.Condition;
+import dev.faultline.checkers.mapping.Mapping;
+import dev.faultline.checkers.mapping.Template;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of a file, interpreted by the rules of a mapping. Every method throws {@link
+ * IllegalHistoryException} if the mapping does not cover the row.
+ *
+ * @param fields the {@linkplain Fields#extract fields} that the mapping names
+ */
+@SuppressWarnings("ArrayRecordComponent") // It is never compared.
+record MappedRow(Mapping mapping, Json[] fields) {
+  private static final Set<String> READS =
+      Set.of("read", "dequeue", "pop", "drain", "generate", "contains", "txn");
+
+  private static final Set<String> MAY_BE_REFUSED =
+      Set.of("cas", "add", "remove", "acquire", "release");
+  private static final Set<String> IGNORE_SUMS = Set.of("counter", "number-register");
+
+  /** Returns the row, or null if the mapping skips it. It must not have any other fields. */
+  static @Nullable MappedRow of(Mapping mapping, Map<String, Json> row) {
+    List<String> others = new ArrayList<>(0);
+    Json[] fields = mapping.fields().extract(row, others::add);
+    if (mapping.skips(fields)) {
+      return null;
+    }
+    if (!others.isEmpty()) {
+      throw otherFieldError(others.getFirst());
+    }
+    return new MappedRow(mapping, fields);
+  }
+
+  static IllegalHistoryException otherFieldError(String path) {
+    return new IllegalHistoryException(
+            path.replaceFirst("^\\.\"?([^.\"]*).*", "$1"),
+            "the field " + path + " has no declared meaning",
+            "use it in a mapping, or list it there under ignore")
+        .needingMapping();
+  }
+
+  /** Returns a field as it was recorded, or JSON null if the mapping names none. */
+  Json get(@Nullable Template template) {
+    return template == null ? Json.NULL : template.in(fields);
+  }
+
+  Mapping.FunctionRule rule() {
+    Mapping.FunctionRule rule = mapping.functionOf(fields);
+    if (rule == null) {
+      throw noRuleError("functions", mapping.functions().stream().map(Mapping.FunctionRule::when));
+    }
+    return rule;
+  }
+
+  String function(Mapping.FunctionRule rule) {
+    Json name = get(rule.f());
+    if (name instanceof Json.Text(String f)) {
+      return f;
+    }
+    if (name instanceof Json.Int(long number) && mapping.isVerbatim()) {
+      return Long.toString(number);
+    }
+    throw new IllegalHistoryException(
+            rule.f().fieldName(),
+            JsonWriter.toString(name) + " is not the name of a function",
+            "name it under functions in a mapping")
+        .needingMapping();
+  }
+
+  Json key(Mapping.FunctionRule rule) {
+    return get(rule.key() == null ? mapping.key() : rule.key());
+  }
+
+  Json argument(Mapping.FunctionRule rule, String f) {
+    Template argument = rule.argument();
+    if (argument != null) {
+      return EventSyntax.padShortReads(argument.in(fields, mapping.absent()));
+    }
+    if (!mapping.isVerbatim() && EventFactory.needsArgument(f)) {
+      throw new IllegalHistoryException(
+          "", f + " needs an argument", "add argument to its rule in the mapping");
+    }
+    return Json.NULL;
+  }
+
+  Mapping.Outcome outcome() {
+    Mapping.Outcome outcome = mapping.outcomeOf(fields);
+    if (outcome == null) {
+      throw noRuleError("outcomes", mapping.outcomes().stream().map(Mapping.OutcomeRule::when));
+    }
+    return outcome;
+  }
+
+  /** Returns the value of a completion. Without a result, it repeats the argument, as in Jepsen. */
+  Json result(Mapping.FunctionRule rule, String f, Json argument, Mapping.Outcome outcome) {
+    if (outcome != Mapping.Outcome.OK) {
+      return outcome == Mapping.Outcome.ABSENT ? Json.NULL : argument;
+    }
+    Template result = rule.result();
+    if (result == null) {
+      requireNoResult(rule, f);
+      return argument;
+    }
+    Json value = EventSyntax.padShortReads(result.in(fields, mapping.absent()));
+    String model = mapping.model().orElse("");
+    if (value instanceof Json.Int
+        && IGNORE_SUMS.contains(model)
+        && Synonyms.canonical(f).equals("add")) {
+      throw new IllegalHistoryException(
+          result.fieldName(),
+          "the model %s ignores the result of %s".formatted(model, f),
+          "declare %s=after if it is the new sum, or result: none".formatted(model));
+    }
+    return value;
+  }
+
+  private void requireNoResult(Mapping.FunctionRule rule, String name) {
+    String f = Synonyms.canonical(name);
+    if (!mapping.isVerbatim() && needsResult(f)) {
+      throw new IllegalHistoryException(
+              "", "the model needs the result of " + name, "add result to its rule in the mapping")
+          .needingMapping();
+    }
+    if (!rule.statesResult() && MAY_BE_REFUSED.contains(f)) {
+      for (Template.Field field : mapping.results()) {
+        if (get(field) instanceof Json.Bool) {
+          throw new IllegalHistoryException(
+                  field.fieldName(),
+                  "%s may be the result of this %s".formatted(field.path(), name),
+                  "add result: %s or result: none to its rule in the mapping"
+                      .formatted(field.path()))
+              .needingMapping();
+        }
+      }
+    }
+  }
+
+  private boolean needsResult(String f) {
+    String model = mapping.model().orElse("");
+    return READS.contains(f)
+        || (model.equals("map") && !f.equals("cas"))
+        || (model.startsWith("map=") && model.replace("existed", "delete").contains(f))
+        || (f.equals("add") && (model.endsWith("=after") || model.endsWith("=before")));
+  }
+
+  static EventType typeOf(Mapping.Outcome outcome) {
+    return switch (outcome) {
+      case OK, ABSENT -> EventType.OK;
+      case FAIL, MISMATCH -> EventType.FAIL;
+      case INFO -> EventType.INFO;
+    };
+  }
+
+  /** Returns the fields of this completion, with those of its invocation where it has none. */
+  MappedRow over(MappedRow invocation) {
+    Json[] merged = new Json[fields.length];
+    Arrays.setAll(merged, i -> fields[i] instanceof Json.Null ? invocation.fields[i] : fields[i]);
+    return new MappedRow(mapping, merged);
+  }
+
+  private IllegalHistoryException noRuleError(String key, Stream<Condition> conditions) {
+    return new IllegalHistoryException(
+            "",
+            "no rule in %s applies to %s".formatted(key, Mapping.describe(conditions, fields)),
+            "add one to the mapping")
+        .needingMapping();
+  }
+}

@@ -1,0 +1,4 @@
+model: set
+functions:
+  - {when: {.f: add}, f: add, argument: .value}
+  - {f: read, result: .value.ids}

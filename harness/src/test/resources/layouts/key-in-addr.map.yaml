@@ -1,0 +1,2 @@
+model: register
+key: .addr

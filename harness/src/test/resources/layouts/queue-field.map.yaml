@@ -1,0 +1,2 @@
+model: queue
+key: .queue

@@ -1,0 +1,2 @@
+model: map
+absent: [0]

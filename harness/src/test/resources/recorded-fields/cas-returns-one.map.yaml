@@ -1,0 +1,6 @@
+model: map=cas
+client: .client
+key: .key
+time: {call: .call, return: .end}
+functions:
+  - {f: .op, argument: .value, result: .result}

@@ -1,0 +1,9 @@
+model: register
+client: .client
+key: .key
+time: {call: .call, return: .end}
+functions:
+  - {f: .op, argument: .value, result: .result}
+outcomes:
+  - {when: {.found: false}, is: absent}
+  - {is: ok}

@@ -1,0 +1,8 @@
+model: register
+functions:
+  - {when: {.Input.op: [put, write]}, f: write, argument: .Input.value}
+  - {when: {.Input.op: [get, read]}, f: read, result: .Output.Value}
+outcomes:
+  - {when: {.Output.Err: ErrNoKey}, is: absent}
+  - {when: {.Output.Err: [null, '']}, is: ok}
+  - {is: info}

@@ -1,0 +1,3 @@
+model: register
+outcomes:
+  - {when: {.status: ok}, is: ok}

@@ -1,0 +1,6 @@
+model: register
+client: .client
+key: .key
+time: {call: .call, return: .end}
+functions:
+  - {f: .op, argument: .value, result: .result}

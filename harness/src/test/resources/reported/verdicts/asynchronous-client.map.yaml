@@ -1,0 +1,5 @@
+model: register
+client: .process
+events: {invoke: {.type: invoke}, pair: .id}
+functions:
+  - {f: .f, argument: .value, result: .value}

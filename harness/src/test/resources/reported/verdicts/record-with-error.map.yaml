@@ -1,0 +1,4 @@
+model: register
+outcomes:
+  - {when: {.Error: null}, is: ok}
+  - {is: info}

@@ -1,0 +1,7 @@
+model: register
+functions:
+  - {when: {.Input.op: [put, write]}, f: write, argument: .Input.value}
+  - {when: {.Input.op: [get, read]}, f: read, result: .Output.value}
+outcomes:
+  - {when: {.Output.unknown: true}, is: info}
+  - {is: ok}
