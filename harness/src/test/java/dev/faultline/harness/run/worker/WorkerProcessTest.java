@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 /** The coordinator's end of the protocol, against shell scripts. */
 class WorkerProcessTest {
   private static WorkerProcess worker(String script) throws Exception {
-    return new WorkerProcess(List.of("sh", "-c", script.replace("@", "faultline-worker:")));
+    // A job begins with the secrets that this JVM knows, which depend on the tests before this one.
+    String readJob = "while read line && [ \"$line\" != @RUN ]; do :; done";
+    return new WorkerProcess(
+        List.of("sh", "-c", script.replace("read job", readJob).replace("@", "faultline-worker:")));
   }
 
   @Test
