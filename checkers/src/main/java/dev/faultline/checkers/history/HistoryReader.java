@@ -32,11 +32,15 @@ public final class HistoryReader {
       return builder.build(
           summary.isTruncated(), null, summary.processNames(), summary.ambiguity());
     } catch (Clock.FractionException unused) {
-      throw new HistoryFormatException(file, "its times have fractions", "record nanoseconds");
+      throw fractionalTimesError(file);
     } catch (OutOfMemoryError e) {
       // The partial history is now unreachable, so there is memory for the exception.
       throw new HistoryTooLargeException(file, e);
     }
+  }
+
+  private static HistoryFormatException fractionalTimesError(Path file) {
+    return new HistoryFormatException(file, "its times have fractions", "record nanoseconds");
   }
 
   /** Receives the events of a file in order. */
@@ -117,7 +121,7 @@ public final class HistoryReader {
       if (requireOrdered) {
         return false;
       }
-      throw new HistoryFormatException(file, "its times have fractions", "record nanoseconds");
+      throw fractionalTimesError(file);
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
     }

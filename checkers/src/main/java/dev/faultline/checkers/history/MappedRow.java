@@ -41,9 +41,14 @@ record MappedRow(Mapping mapping, Json[] fields) {
     return new MappedRow(mapping, fields);
   }
 
+  /** Returns the first name in a path such as {@code .a.b}. */
+  static String topLevelName(String path) {
+    return path.replaceFirst("^\\.\"?([^.\"]*).*", "$1");
+  }
+
   static IllegalHistoryException otherFieldError(String path) {
     return new IllegalHistoryException(
-            path.replaceFirst("^\\.\"?([^.\"]*).*", "$1"),
+            topLevelName(path),
             "the field " + path + " has no declared meaning",
             "use it in a mapping, or list it there under ignore")
         .needingMapping();

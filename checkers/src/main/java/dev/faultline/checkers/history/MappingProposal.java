@@ -102,7 +102,7 @@ public final class MappingProposal {
     boolean hasKey = left.contains(".key");
     boolean hasTime = left.contains(".time");
     left.removeIf(path -> {
-      String name = path.replaceFirst("^\\.\"?([^.\"]*).*", "$1");
+      String name = MappedRow.topLevelName(path);
       return EventFields.of(Map.of(name, Json.of(0))).others.isEmpty()
           || EventFields.isIgnored(name);
     });

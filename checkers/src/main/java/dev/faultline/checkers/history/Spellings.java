@@ -27,9 +27,12 @@ public final class Spellings {
    * value.
    */
   public static Optional<Doubt> doubt(History history) {
+    if (history.origin().isEmpty()) {
+      return Optional.empty();
+    }
     Set<Json> arguments = new HashSet<>();
     Set<Json> results = new LinkedHashSet<>();
-    for (int i = 0; i < history.size() && history.origin().isPresent(); i++) {
+    for (int i = 0; i < history.size(); i++) {
       if (history.type(i) == EventType.INVOKE) {
         forEachScalar(history.value(i), arguments::add);
       } else if (history.type(i) == EventType.OK

@@ -42,11 +42,6 @@ public final class SyntaxException extends RuntimeException {
     return problem;
   }
 
-  /** Returns whether this exception has a suggested fix. */
-  public boolean hasRemedy() {
-    return remedy != null;
-  }
-
   /** Returns the suggested fix, or {@code fallback} if there is none. */
   public String remedyOr(String fallback) {
     return remedy == null ? fallback : remedy;

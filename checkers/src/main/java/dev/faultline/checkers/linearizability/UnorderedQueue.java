@@ -123,15 +123,15 @@ record UnorderedQueue(boolean redelivers)
     };
   }
 
-  /**
-   * Returns whether {@code call} leaves the queue unchanged. An indeterminate dequeue can be
-   * assumed to have removed nothing.
-   */
   @Override
   public boolean usesResult(Call call) {
     return !KeyHistory.normalize(this, call, 0).f().equals(ENQUEUE);
   }
 
+  /**
+   * Returns whether {@code call} leaves the queue unchanged. An indeterminate dequeue can be
+   * assumed to have removed nothing.
+   */
   @Override
   public boolean isReadOnly(Call call) {
     return !call.f().equals(ENQUEUE) && (redelivers || dequeued(call).isEmpty());
