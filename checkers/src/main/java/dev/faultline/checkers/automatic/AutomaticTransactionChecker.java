@@ -11,7 +11,7 @@ import dev.faultline.checkers.transactions.Workload;
 import java.util.List;
 import java.util.function.Function;
 
-/** Checks transactions over lists or registers, as the names of their micro-operations say. */
+/** Checks list or register transactions, depending on the names of their micro-operations. */
 public final class AutomaticTransactionChecker implements Checker {
 
   private static final String NO_TRANSACTIONS =

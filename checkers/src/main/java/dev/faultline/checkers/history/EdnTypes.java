@@ -43,7 +43,7 @@ final class EdnTypes {
 
   /**
    * Examines an event that {@code edn} has just read. Returns it, with the key of a tagged tuple as
-   * a member of its own.
+   * a separate member.
    *
    * @param literalErrors the errors for invalid EDN literals, by member name
    * @throws SyntaxException if a member that checkers read has an invalid literal

@@ -106,7 +106,7 @@ public final class HistoryImport {
       throw new HistoryFormatException(file, "its mapping has no functions", "add them");
     }
     long unit = Math.max(unitOfFractions, mapping.times().nanosPerUnit());
-    // The names in another layout say nothing about its model.
+    // Function names determine a model only in Jepsen's layout.
     Optional<String> model =
         mapping.functions().isEmpty() ? mapping.model() : Optional.of(mapping.model().orElse(""));
     if (!mapping.hasOperations()) {

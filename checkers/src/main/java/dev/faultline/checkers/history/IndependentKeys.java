@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Detects whether the values of a history are pairs {@code [key value]}, as {@code
  * jepsen.independent} writes them.
  *
- * <p>They are if every client invocation has such a value, and no event has a key of its own. A
+ * <p>They are if every client invocation has such a value, and no event has a separate key field. A
  * plain read has the value nil, and the two values of a plain compare-and-set do not count as such
  * a pair. An invocation with nil that did not complete {@code ok} is ignored, because it may have
  * been generated after the keys ran out. Results play no part.
@@ -30,7 +30,7 @@ final class IndependentKeys {
   private long keyedInvocations;
   private boolean isRuledOut;
 
-  /** Adds the next event. {@code statesKey} is set if it says itself whether it has a key. */
+  /** Adds the next event. {@code statesKey} is set if it explicitly has a key, or none. */
   void observe(Event event, boolean statesKey) {
     if (isRuledOut || event.isNemesis()) {
       return;

@@ -62,7 +62,7 @@ final class OperationTimeline {
   private final List<Client> clients = new ArrayList<>();
   private final OperationColumns operations = new OperationColumns();
 
-  /** The operations by their places in the order of calls, which is what "index" means here. */
+  /** The operations, sorted by call time. An "index" in this class is a position in this array. */
   private int[] order = new int[0];
 
   /** The client of each process that does not have its number, in the last pass. */

@@ -28,8 +28,8 @@
  * {@link dev.faultline.checkers.mapping.Mapping}; nothing about it is chosen from results. {@code
  * EventFile} reads rows that are events, and {@code MappedOperations} those that are whole
  * operations. Any other file is refused, and {@link dev.faultline.checkers.history.MappingProposal}
- * writes a mapping for the user to complete. What remains ambiguous, such as two spellings of a
- * key, is reported as a {@link dev.faultline.checkers.history.Doubt}. Timestamps may go backwards.
+ * writes a mapping for the user to complete. A remaining ambiguity, such as two spellings of a key,
+ * is reported as a {@link dev.faultline.checkers.history.Doubt}. Timestamps may go backwards.
  * {@code EventOrderResolver} then determines what is known about the order, without changing any
  * timestamp.
  *

@@ -43,7 +43,7 @@ public final class Members {
         .toList();
   }
 
-  /** Returns whether {@code value} is what many recorders write for a field that was never set. */
+  /** Returns whether {@code value} is null, zero, false or empty, like an unset field in Go. */
   public static boolean isZero(Json value) {
     return switch (value) {
       case Json.Null unused -> true;

@@ -39,7 +39,9 @@ public final class Fields {
     }
   }
 
-  /** Equals any other null, but {@link #isMissing} can tell it from one that a row has. */
+  /**
+   * The value of a missing field. Only {@link #isMissing} distinguishes it from a recorded null.
+   */
   private static final Json MISSING = new Json.Null();
 
   private final Node root = new Node("");
@@ -61,7 +63,7 @@ public final class Fields {
 
   /**
    * Returns the part of a path that selects the field {@code name}. An unusual name is a JSON
-   * string, in which all that YAML could take for syntax is escaped.
+   * string, with YAML's special characters escaped.
    */
   public static String step(String name) {
     if (PLAIN_NAME.matcher(name).matches()) {

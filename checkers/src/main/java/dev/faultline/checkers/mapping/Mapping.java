@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's declaration of what the rows of a history file mean. Immutable. The manual's reference
- * of history formats describes each key. A component is null or empty if its key is omitted.
+ * A user's declaration of the layout of a history file. Immutable. The manual's reference of
+ * history formats describes each key. A component is null or empty if its key is omitted.
  *
  * @param document the mapping as it was written
  * @param results the fields that are results and nothing else, and so have no effect on a row whose
@@ -83,7 +83,7 @@ public record Mapping(
       Optional<String> order) {}
 
   /**
-   * Says which function a row calls.
+   * Maps matching rows to a function call.
    *
    * @param key null if the mapping's applies
    * @param argument null if the function has none
@@ -98,7 +98,7 @@ public record Mapping(
       @Nullable Template result,
       boolean statesResult) {}
 
-  /** Says how an operation ended. */
+  /** Maps matching rows to an outcome. */
   public record OutcomeRule(Condition when, Outcome is) {}
 
   /** How an operation ended. */

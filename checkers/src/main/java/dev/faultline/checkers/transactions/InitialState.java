@@ -9,7 +9,7 @@ public final class InitialState {
   /** How the values of the keys are determined. */
   enum Source {
     DECLARED,
-    /** No key exists, unless that is all that makes the history invalid: then it is undecided. */
+    /** Presumed empty. A violation that preloaded registers could explain is UNKNOWN. */
     UNDECLARED,
     /** Values that no transaction wrote are initial, and all other keys are absent. */
     INFERRED,

@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
  * written: the first such value of a register, or the elements with which every read of a list
  * starts. So is a value that was read before any client sent it.
  *
- * <p>Without a declaration the database is empty. If a register was never found empty, and returned
- * a value of its own before any write to it completed, that is in doubt. {@link TransactionChecker}
- * then does not let INVALID rest on it.
+ * <p>Without a declaration the database is presumed empty. A register may have been preloaded if no
+ * read found it empty, and one returned an unwritten value before any write completed. {@link
+ * TransactionChecker} then reports only violations that hold for every initial state.
  */
 final class InitialStateResolver {
 

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 /**
  * References of the form {@code {env:NAME}} in a system file. Each declares a secret.
  *
- * <p>They are resolved as a file is read, so every setting accepts them. A setting with variables
- * of its own parses its {@linkplain YamlNode.Text#source source} instead, and expands the
+ * <p>They are resolved as a file is read, so every setting accepts them. A setting that also has
+ * other variables parses its {@linkplain YamlNode.Text#source source} instead, and expands the
  * references along with those variables, so that no value is ever parsed.
  */
 public final class EnvironmentReferences {

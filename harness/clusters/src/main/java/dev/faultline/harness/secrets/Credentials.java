@@ -18,7 +18,7 @@ public record Credentials(SecretMask mask) {
   /** Adds to the mask of this process. */
   public static final Credentials OUTPUT = new Credentials(SecretMask.OUTPUT);
 
-  /** What follows the name of a credential in XML, up to the end of its value. */
+  /** Matches XML from the end of a credential's name to the end of its value. */
   private static final String ELEMENT =
       "[\"']?(?:</\\w+>\\s*<(?:value|string))?(?: \\w+=\"[^\"]*\")*>\\s*+(?:<!\\[CDATA\\[(.*?)]]>|([^<]*[^<\\s])\\s*</)";
 
