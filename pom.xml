@@ -44,6 +44,10 @@
     <module>harness/simulation</module>
     <module>harness/simulation/java</module>
     <module>harness/simulation/linux</module>
+    <module>harness/engine</module>
+    <module>harness/diagnosis</module>
+    <module>harness/series</module>
+    <module>harness/cli</module>
     <module>harness</module>
     <module>harness/lab</module>
     <module>harness/junit</module>
@@ -176,6 +180,26 @@
       <dependency>
         <groupId>dev.faultline</groupId>
         <artifactId>faultline-raft-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
+        <artifactId>faultline-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
+        <artifactId>faultline-diagnosis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
+        <artifactId>faultline-series</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.faultline</groupId>
+        <artifactId>faultline-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>faultline-harness</artifactId>
   <name>Faultline harness</name>
-  <description>Scenarios, the execution of runs, and the command line.</description>
+  <description>All of Faultline in one dependency: the command line, the modules below it, and the simulators.</description>
 
   <properties>
     <!-- No other module builds at the same time as this one. -->
@@ -28,6 +28,22 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-series</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-diagnosis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-engine</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-checkers</artifactId>
@@ -161,55 +177,24 @@
     </dependency>
   </dependencies>
   <build>
+    <!-- This module has no classes. Earlier builds have left theirs in target/classes. -->
+    <outputDirectory>${project.build.directory}/resources</outputDirectory>
     <resources>
       <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <!-- `faultline init` copies these files into a user's project. -->
-      <resource>
-        <directory>../docs/ci</directory>
+        <directory>..</directory>
         <includes>
-          <include>github.yml</include>
-          <include>gitlab-ci.yml</include>
-          <include>Jenkinsfile</include>
+          <include>LICENSE</include>
         </includes>
-        <targetPath>dev/faultline/harness/cli/init/ci</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/schemas</directory>
-        <includes>
-          <include>*.schema.json</include>
-        </includes>
-        <targetPath>dev/faultline/harness/cli/init/schemas</targetPath>
-      </resource>
-      <resource>
-        <directory>systems/postgresql</directory>
-        <includes>
-          <include>node.sh</include>
-        </includes>
-        <targetPath>dev/faultline/harness/cli/init/sql</targetPath>
+        <targetPath>META-INF</targetPath>
       </resource>
     </resources>
     <plugins>
-      <!-- The help of a command that is a method names its options' values like the parameters. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <parameters>true</parameters>
-        </configuration>
-      </plugin>
       <!-- target/dist/lib holds every jar that the launcher puts on the class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.basedir}/target/dist/lib</outputDirectory>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
         </configuration>
       </plugin>
       <plugin>
@@ -340,6 +325,23 @@
       <id>release</id>
       <build>
         <plugins>
+          <!-- Maven Central requires a Javadoc jar, even for an artifact without classes. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>

@@ -20,6 +20,18 @@
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-diagnosis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-engine</artifactId>
+    </dependency>
     <!-- The user's project supplies its own JUnit version, 5.10 or later. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

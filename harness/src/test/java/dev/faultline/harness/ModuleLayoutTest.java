@@ -37,7 +37,10 @@ class ModuleLayoutTest {
     "harness/simulation, simulation",
     "harness/simulation/java, unmodified",
     "harness/simulation/linux, linux",
-    "harness, campaign cli compare hunt interpreter nemesis run scenario shrink story"
+    "harness/engine, interpreter nemesis run scenario",
+    "harness/diagnosis, confirm doctor explain shrink story vary",
+    "harness/series, campaign compare differential hunt series",
+    "harness/cli, cli"
   })
   void eachPackageIsInExactlyOneModule(String module, String packages) throws IOException {
     for (String name : packages.split(" ", -1)) {

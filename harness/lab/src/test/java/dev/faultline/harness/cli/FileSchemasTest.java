@@ -173,7 +173,7 @@ class FileSchemasTest {
                 files("harness/scenarios", ".yaml"),
                 files("harness/systems", ".yaml"),
                 files("harness/examples", ".yaml"),
-                files("harness/src/main/resources/dev/faultline/harness/cli/init", ".yaml"))
+                files("harness/cli/src/main/resources/dev/faultline/harness/cli/init", ".yaml"))
             .flatMap(List::stream)
             .toList();
     assertThat(files).hasSizeGreaterThan(40);
