@@ -50,8 +50,7 @@ final class EdnTypes {
    */
   Map<String, Json> checked(
       Map<String, Json> event, EdnReader edn, Map<String, SyntaxException> literalErrors) {
-    if (event.get("process") instanceof Json.Text(String name)
-        && name.contains(HistoryLines.NEMESIS)) {
+    if (EventFields.isNemesis(event.get("process"))) {
       return event;
     }
     literalErrors.forEach((name, error) -> {

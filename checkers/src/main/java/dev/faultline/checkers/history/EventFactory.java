@@ -7,10 +7,10 @@ import dev.faultline.checkers.mapping.Condition;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +33,12 @@ final class EventFactory {
   /** The errors with which Faultline, Maelstrom and Jepsen's tests report a false comparison. */
   private static final Set<String> COMPARISON_ERRORS =
       Set.of("precondition-failed", "cas-failed", "cas-mismatch", "mismatch");
+
+  /** Maelstrom's error 20, which answers a read or a compare-and-set of an absent key. */
+  private static final String KEY_IS_ABSENT = "key-does-not-exist";
+
+  /** The first element of a list that was printed as text, in EDN or by Python. */
+  private static final Pattern LISTED_CODE = Pattern.compile("[\\[(][\\s'\":]*([\\w-]+)");
 
   private static final Pattern PROCESS_NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -98,6 +104,20 @@ final class EventFactory {
     if (value == null) {
       value = invocation == null || f.equals("txn") ? Json.NULL : invocation.value();
     }
+    OperationError error = error(fields.error, type);
+    if (type == EventType.FAIL && error != null && !(fields.error instanceof Json.Obj)) {
+      // Faultline's own clients record an object, and have already classified their errors.
+      Matcher listed = LISTED_CODE.matcher(error.code());
+      String code = EventSyntax.normalize(listed.lookingAt() ? listed.group(1) : error.code());
+      if (f.equals("read") && code.equals(KEY_IS_ABSENT)) {
+        type = EventType.OK;
+        error = null;
+      } else if (f.equals("cas")
+          && (COMPARISON_ERRORS.contains(code)
+              || (code.equals(KEY_IS_ABSENT) && !hasNull(value)))) {
+        error = new OperationError(OperationError.COMPARE_FAILED, error.message(), true);
+      }
+    }
     Json.Obj meta = fields.meta instanceof Json.Obj members ? members : null;
     Event event =
         new Event(
@@ -108,7 +128,7 @@ final class EventFactory {
             keys.name(key),
             EventSyntax.padShortReads(value),
             nodeName(fields.node),
-            error(fields.error, type, f),
+            error,
             meta);
     if (process == Event.NEMESIS) {
       return event;
@@ -214,7 +234,7 @@ final class EventFactory {
       throw invalidMemberError("process", "a number from 0 to 2147483647, or a name", json);
     }
     String name = EventSyntax.normalize(Condition.text(json));
-    if (name.toLowerCase(Locale.ROOT).contains(HistoryLines.NEMESIS)) {
+    if (EventFields.isNemesis(json)) {
       return Event.NEMESIS;
     }
     if (PROCESS_NUMBER.matcher(name).matches()) {
@@ -241,37 +261,33 @@ final class EventFactory {
   }
 
   /** Converts an error, which Jepsen's tests write as a keyword, a string or a vector. */
-  private static @Nullable OperationError error(Json error, EventType type, String f) {
+  private static @Nullable OperationError error(Json error, EventType type) {
     if (error instanceof Json.Null || error.equals(Json.of(""))) {
       return null;
     }
     boolean definite = type == EventType.FAIL;
-    OperationError parsed =
-        switch (error) {
-          case Json.Text(String text) -> new OperationError(text, text, definite);
-          case Json.Obj(Map<String, Json> parts)
-              when parts.get("code") instanceof Json.Text(var code) ->
-              new OperationError(
-                  code,
-                  Members.text(error, "message"),
-                  Json.of(true).equals(parts.get("definite")));
-          case Json.Array(List<Json> parts)
-              when !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String code) ->
-              new OperationError(
-                  code,
-                  parts.size() == 2 && parts.get(1) instanceof Json.Text(String message)
-                      ? message
-                      : JsonWriter.toString(error),
-                  definite);
-          default -> new OperationError(type.word(), JsonWriter.toString(error), definite);
-        };
-    // Faultline's own clients have already classified their errors.
-    return definite
-            && f.equals("cas")
-            && !(error instanceof Json.Obj)
-            && COMPARISON_ERRORS.contains(EventSyntax.normalize(parsed.code()))
-        ? new OperationError(OperationError.COMPARE_FAILED, parsed.message(), true)
-        : parsed;
+    return switch (error) {
+      case Json.Text(String text) -> new OperationError(text, text, definite);
+      case Json.Obj(Map<String, Json> parts)
+          when parts.get("code") instanceof Json.Text(var code) ->
+          new OperationError(
+              code, Members.text(error, "message"), Json.of(true).equals(parts.get("definite")));
+      case Json.Array(List<Json> parts)
+          when !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String code) ->
+          new OperationError(
+              code,
+              parts.size() == 2 && parts.get(1) instanceof Json.Text(String message)
+                  ? message
+                  : JsonWriter.toString(error),
+              definite);
+      default -> new OperationError(type.word(), JsonWriter.toString(error), definite);
+    };
+  }
+
+  /** Returns whether the argument of a compare-and-set mentions the absent value. */
+  private static boolean hasNull(Json value) {
+    return value instanceof Json.Null
+        || Members.elements(value).stream().anyMatch(EventFactory::hasNull);
   }
 
   static @Nullable String nodeName(Json node) {

@@ -102,6 +102,10 @@ final class EventFields implements BiConsumer<String, Json> {
   }
 
   boolean isOfNemesis() {
+    return isNemesis(process);
+  }
+
+  static boolean isNemesis(@Nullable Json process) {
     return process instanceof Json.Text(String name)
         && name.toLowerCase(Locale.ROOT).contains(HistoryLines.NEMESIS);
   }

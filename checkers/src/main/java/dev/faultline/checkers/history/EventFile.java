@@ -138,6 +138,9 @@ record EventFile(Path file, HistoryFormat format, Mapping mapping, long nanosPer
       if (mapped != null) {
         mapped.unseenResults.reject(file);
       }
+      if (embeddedKeys.isAmbiguous()) {
+        rows.ambiguities.add(IndependentKeys.DOUBT);
+      }
       return Optional.of(
           new Summary(
               rows.isTruncated(),

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.history;
 
+import dev.faultline.checkers.mapping.Mapping;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +40,6 @@ enum FieldNames {
 
   private static final Pattern UNIT =
       Pattern.compile("(?:(ns|nanos?)|(us|micros)|(ms|millis)|(secs?|_s))$");
-  private static final List<String> UNITS = List.of("ns", "us", "ms", "s");
 
   private final String alternatives;
   private final String suffix;
@@ -69,9 +70,9 @@ enum FieldNames {
   /** Returns the unit that a name such as {@code start_ms} states. */
   static Optional<String> unitOf(String path) {
     Matcher unit = UNIT.matcher(path.toLowerCase(Locale.ROOT));
-    return IntStream.range(0, unit.find() ? UNITS.size() : 0)
+    return IntStream.range(0, unit.find() ? Mapping.UNITS.size() : 0)
         .filter(i -> unit.group(i + 1) != null)
-        .mapToObj(UNITS::get)
+        .mapToObj(Mapping.UNITS::get)
         .findFirst();
   }
 

@@ -23,6 +23,12 @@ final class IndependentKeys {
    */
   static final String EXPLICIT_KEY = "faultline/key";
 
+  /** A history that is correct for one register of pairs is also correct for each key. */
+  static final Doubt DOUBT =
+      new Doubt(
+          "every value is a pair, but reads name no key; invoke them with [key nil], or declare functions in a mapping if the pairs are values",
+          /* ofValid= */ false);
+
   private static final int PAIR_LENGTH = 2;
   private static final int LIKELY_INVOCATIONS = 100;
 
@@ -30,15 +36,24 @@ final class IndependentKeys {
   private long keyedInvocations;
   private boolean isRuledOut;
 
+  /** Whether a read was invoked with nil and returned a pair, which may be a key and its value. */
+  private boolean hasReadWithoutKey;
+
+  private boolean hasOnlyRegisters = true;
+
   /** Adds the next event. {@code statesKey} is set if it explicitly has a key, or none. */
   void observe(Event event, boolean statesKey) {
     if (isRuledOut || event.isNemesis()) {
       return;
     }
     isRuledOut = statesKey || event.key() != null;
+    String f = Synonyms.canonical(event.f());
+    hasOnlyRegisters &= f.equals("read") || f.equals("write") || f.equals("cas");
     if (event.type() != EventType.INVOKE) {
-      isRuledOut |=
-          processesPendingWithoutKey.remove(event.process()) && event.type() == EventType.OK;
+      if (processesPendingWithoutKey.remove(event.process()) && event.type() == EventType.OK) {
+        hasReadWithoutKey = true;
+        isRuledOut |= !hasOnlyRegisters || !isPair(event.value());
+      }
     } else if (isKeyed(event.f(), event.value())) {
       keyedInvocations++;
     } else {
@@ -49,12 +64,17 @@ final class IndependentKeys {
 
   /** Returns whether all events seen so far have embedded keys. */
   boolean isDetected() {
-    return keyedInvocations > 0 && !isRuledOut;
+    return keyedInvocations > 0 && !isRuledOut && !hasReadWithoutKey;
+  }
+
+  /** Returns whether the pairs may be keys with their values, or the values of one register. */
+  boolean isAmbiguous() {
+    return keyedInvocations > 0 && !isRuledOut && hasReadWithoutKey && hasOnlyRegisters;
   }
 
   /** Returns whether so many do that reading on without extracting them would be wasted. */
   boolean areLikely() {
-    return keyedInvocations >= LIKELY_INVOCATIONS && !isRuledOut;
+    return keyedInvocations >= LIKELY_INVOCATIONS && isDetected();
   }
 
   /** Converts a JSON key to its string form, or to null if it is JSON null. */

@@ -1,19 +1,23 @@
 package dev.faultline.checkers.linearizability;
 
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.math.BigInteger;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a counter that starts at 0, with the operations {@code add n}, {@code add-and-get n},
- * which returns the new sum, and {@code read}. A read of null counts as 0, because a counter may
- * not exist until it is first updated.
+ * A model of a counter, with the operations {@code add n}, {@code add-and-get n}, which returns the
+ * new sum, and {@code read}. A read of null counts as 0, because a counter may not exist until it
+ * is first updated.
  *
  * @param answer how to interpret a number returned by {@code add}
+ * @param start the initial value, or {@link Register#INFERRED} for the value that each key shows
+ *     before its first addition
  */
-record Counter(Answer answer) implements BuiltInModel<BigInteger>, ObjectAlgorithm {
+record Counter(Answer answer, Json start) implements BuiltInModel<BigInteger>, ObjectAlgorithm {
 
   /**
    * What {@code add} returns: nothing meaningful, the sum before the addition, or the sum after it.
@@ -35,6 +39,11 @@ record Counter(Answer answer) implements BuiltInModel<BigInteger>, ObjectAlgorit
     this(Answer.NOTHING);
   }
 
+  /** Creates a counter that starts at 0. */
+  public Counter(Answer answer) {
+    this(answer, Json.of(0));
+  }
+
   private static final String ADD = "add";
   private static final String ADD_AND_GET = "add-and-get";
   static final String READ = "read";
@@ -46,7 +55,29 @@ record Counter(Answer answer) implements BuiltInModel<BigInteger>, ObjectAlgorit
 
   @Override
   public BigInteger initial() {
-    return BigInteger.ZERO;
+    return Objects.requireNonNullElse(Integers.fromJson(start), BigInteger.ZERO);
+  }
+
+  /** Returns this model specialized to the key whose operations start at {@code invocations}. */
+  Counter in(History history, int[] invocations) {
+    if (!start.equals(Register.INFERRED)) {
+      return this;
+    }
+    KeyHistory recorded = new KeyHistory(history, this, invocations);
+    int firstAnswer = Operations.NEVER;
+    Json found = Json.of(0);
+    for (int invocation : invocations) {
+      TimedOperation operation = recorded.operation(invocation);
+      Call call = operation.call();
+      if (!operation.isFailed() && !isReadOnly(call)) {
+        return new Counter(answer, firstAnswer < invocation ? found : Json.of(0));
+      }
+      if (call.result() instanceof Json.Int && operation.completion() < firstAnswer) {
+        firstAnswer = operation.completion();
+        found = call.result();
+      }
+    }
+    return new Counter(answer, found);
   }
 
   @Override

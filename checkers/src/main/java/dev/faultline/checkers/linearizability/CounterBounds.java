@@ -40,6 +40,7 @@ final class CounterBounds {
 
   private final Counter counter;
   private final Operations operations;
+  private final long start;
   private final long[] addedAmounts;
 
   /** The counter value that each operation observed, including its own addition. */
@@ -53,17 +54,18 @@ final class CounterBounds {
   CounterBounds(Counter counter, Operations operations) {
     this.counter = counter;
     this.operations = operations;
+    start = counter.initial().longValue();
     addedAmounts = new long[operations.size()];
     sums = new long[operations.size()];
   }
 
   Conclusion decide() {
-    if (!tryLoadAmountsAndSums()) {
+    if (start < -MAX_SUM || start > MAX_SUM || !tryLoadAmountsAndSums()) {
       return ObjectAlgorithm.UNDECIDED;
     }
     Conclusion bounds = checkBounds();
     return bounds instanceof ObjectAlgorithm.Undecided
-        ? new SumOrder(operations, addedAmounts, sums, observingOperations).decide()
+        ? new SumOrder(operations, start, addedAmounts, sums, observingOperations).decide()
         : bounds;
   }
 
@@ -103,8 +105,8 @@ final class CounterBounds {
   private Conclusion checkBounds() {
     long[] lowerBounds = new long[addedAmounts.length];
     int[] highestAtInvocation = new int[addedAmounts.length];
-    long acknowledgedSum = 0;
-    long invokedSum = 0;
+    long acknowledgedSum = start;
+    long invokedSum = start;
     int highest = NONE;
     for (int event : operations.events()) {
       int i = event >> 1;
@@ -182,7 +184,7 @@ final class CounterBounds {
                 operations.invocation(observer), "read " + sums[observer] + ownAddition)
             + ", ";
     if (baseline == NONE && addedSinceBaseline == 0 && !tooHigh) {
-      return clause + "but the counter starts at 0 and never decreases";
+      return clause + "but the counter starts at " + start + " and never decreases";
     }
     int earlier = baseline == NONE ? NONE : operations.invocation(baseline);
     if (addedSinceBaseline == 0 && !tooHigh) {
@@ -193,7 +195,7 @@ final class CounterBounds {
             ? "but at most " + addedSinceBaseline + " can have been added"
             : "but additions totalling " + addedSinceBaseline + " had been acknowledged")
         + (baseline == NONE
-            ? ""
+            ? (start == 0 ? "" : " since it started at " + start)
             : " since " + formatter.describeAt(earlier, "read " + sums[baseline]));
   }
 

@@ -154,8 +154,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
         : normalized;
   }
 
-  private static boolean lacksFunction(Model<?> model, Call call) {
-    return UnsupportedCallException.unknownFunctionMessage(model.name(), call)
-        .equals(model.problem(call));
+  static boolean lacksFunction(Model<?> model, Call call) {
+    String problem = model.problem(call);
+    return problem != null && problem.contains(UnsupportedCallException.UNKNOWN_FUNCTION);
   }
 }

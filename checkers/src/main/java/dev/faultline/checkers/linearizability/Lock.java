@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.linearizability.operations.Refusals;
+import dev.faultline.checkers.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +29,10 @@ interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
   /** Returns whether {@code state} can be the reason why {@code call} was refused. */
   boolean explainsRefusal(S state, Call call);
 
-  /** Returns whether the result is negative, as for a failed try-lock. */
+  /** Returns whether the result is false, as for a failed try-lock. */
   @Override
   default boolean isRefused(Call call) {
-    return Refusals.isRefusal(call.result());
+    return Json.of(false).equals(call.result());
   }
 
   @Override

@@ -68,13 +68,18 @@ public final class Models {
           parameterlessEntry(
               new FencedLock(/* refusesSpuriously= */ false),
               "acquire -> token, release; tokens must increase"),
-          parameterlessEntry(new Counter(), "add n, add-and-get n, read"),
-          parameterlessEntry(
-              new Counter(Counter.Answer.SUM_AFTER),
-              "a counter whose add returns the new sum (Redis INCR)"),
-          parameterlessEntry(
-              new Counter(Counter.Answer.SUM_BEFORE),
-              "a counter whose add returns the old sum (Java's getAndAdd)"),
+          new Entry(
+              "counter",
+              "add n, add-and-get n, read; counter=10 starts at 10, counter=found at the value read before the first add",
+              start -> counter(Counter.Answer.NOTHING, start)),
+          new Entry(
+              "counter=after",
+              "a counter whose add returns the new sum (Redis INCR); counter=after,10 starts at 10",
+              start -> counter(Counter.Answer.SUM_AFTER, start)),
+          new Entry(
+              "counter=before",
+              "a counter whose add returns the old sum (Java's getAndAdd)",
+              start -> counter(Counter.Answer.SUM_BEFORE, start)),
           parameterlessEntry(
               new NumberRegister(new Counter()),
               "cas-register and counter operations on one key (Redis)"),
@@ -111,6 +116,12 @@ public final class Models {
         parameter -> parameter instanceof Json.Null ? Optional.of(model) : Optional.empty());
   }
 
+  private static Optional<Model<?>> counter(Counter.Answer answer, Json start) {
+    return start instanceof Json.Int || start.equals(Register.INFERRED)
+        ? Optional.of(new Counter(answer, start))
+        : Optional.<Model<?>>of(new Counter(answer)).filter(unused -> start instanceof Json.Null);
+  }
+
   private static Optional<Model<?>> bank(String name, Json total) {
     return total instanceof Json.Null || total instanceof Json.Int
         ? Optional.of(new Bank(name, total, name.startsWith("overdraft")))
@@ -135,10 +146,11 @@ public final class Models {
    *
    * <p>Some models accept a parameter after the name. For a register it is the initial value
    * ({@code cas-register=0}), which defaults to null; {@code cas-register=found} infers each key's
-   * initial value from the first value read. For a bank it is the total balance ({@code bank=100}),
-   * which defaults to the total of the first read. For a semaphore it is the number of permits
-   * ({@code semaphore=3}), which defaults to unlimited. A lock or semaphore that may refuse any
-   * call takes {@code spurious} as its last parameter ({@code mutex=spurious}, {@code
+   * initial value from the first value read. A counter takes its initial value in the same way
+   * ({@code counter=10}, {@code counter=after,10}). For a bank it is the total balance ({@code
+   * bank=100}), which defaults to the total of the first read. For a semaphore it is the number of
+   * permits ({@code semaphore=3}), which defaults to unlimited. A lock or semaphore that may refuse
+   * any call takes {@code spurious} as its last parameter ({@code mutex=spurious}, {@code
    * semaphore=3,spurious}).
    */
   public static Optional<Model<?>> named(String name) {
@@ -160,12 +172,14 @@ public final class Models {
           ? Optional.of(new MapEntry(returning))
           : Optional.empty();
     }
-    if (name.endsWith("=found")) {
-      return createModel(name.substring(0, equals), Register.INFERRED)
-          .filter(model -> model instanceof Register);
+    int end = name.matches("counter=(after|before),.*") ? lastSeparator : equals;
+    String parameter = name.substring(end + 1);
+    if (parameter.equals("found")) {
+      return createModel(name.substring(0, end), Register.INFERRED)
+          .filter(model -> model instanceof Register || model instanceof Counter);
     }
     try {
-      return createModel(name.substring(0, equals), JsonReader.parse(name.substring(equals + 1)));
+      return createModel(name.substring(0, end), JsonReader.parse(parameter));
     } catch (SyntaxException notJson) {
       return Optional.empty();
     }
@@ -185,11 +199,13 @@ public final class Models {
         .filter(name ->
             functions.stream()
                 .map(f -> new Call(f, Json.NULL, Json.NULL, Call.Answer.UNKNOWN))
-                .map(call -> problem(named(name).orElseThrow(), call, 0))
-                .noneMatch(problem ->
-                    problem != null && problem.contains(UnsupportedCallException.UNKNOWN_FUNCTION)))
+                .allMatch(call -> hasFunction(named(name).orElseThrow(), call)))
         .filter(name -> !List.of("multi-register", "etcd-kv").contains(name))
         .toList();
+  }
+
+  private static boolean hasFunction(Model<?> model, Call call) {
+    return !KeyHistory.lacksFunction(model, KeyHistory.normalize(model, call, 0));
   }
 
   /** Returns the names of all models, for listings and spelling suggestions. */

@@ -2,6 +2,8 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Report.KeyResult;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
@@ -181,6 +183,7 @@ final class ParallelKeyCheck {
     Model<?> model =
         switch (checker.model) {
           case Register register -> register.in(history, invocations);
+          case Counter counter -> counter.in(history, invocations);
           case MapEntry map -> map.withAbsent(unusedValues.unwrittenZeros);
           default -> checker.model;
         };
@@ -201,6 +204,13 @@ final class ParallelKeyCheck {
         && !lock.refusesSpuriously()) {
       SearchResult withRefusals = checkRefusals(lock, invocations, operations.size(), limits);
       result = withRefusals instanceof SearchResult.BudgetExceeded ? withRefusals : result;
+    }
+    if (result instanceof SearchResult.NotLinearizable
+        && mayShowDeletedKeysAsInitial(invocations, limits)) {
+      report.addUnknown(
+          "%1$s is read after a delete; declare in a mapping the model, and absent: [%1$s] if that stands for an absent key"
+              .formatted(JsonWriter.toString((Json) model.initial())));
+      return;
     }
     KeyEvidence evidence = new KeyEvidence(recorded);
     KeyResult key = new KeyResult(name, operations.size(), result);
@@ -234,6 +244,21 @@ final class ParallelKeyCheck {
         report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }
+  }
+
+  /**
+   * Returns whether a key may be linearizable if its initial value stands for an absent key. A
+   * mapping that declares the model also declares such values.
+   */
+  private boolean mayShowDeletedKeysAsInitial(int[] invocations, Limits limits) {
+    return checker.model instanceof Register register
+        && history.declaredModel().orElse("").isEmpty()
+        && register
+            .withInitialAsAbsent(history, invocations)
+            .map(other -> new KeyHistory(history, other, invocations, unusedValues.indeterminate))
+            .map(key -> Linearization.decide(key.encode(limits), limits))
+            .filter(result -> !(result instanceof SearchResult.NotLinearizable))
+            .isPresent();
   }
 
   /**

@@ -1,18 +1,17 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.Refusals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,17 +52,10 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
    * initial value is {@code INFERRED}, it becomes the first value observed such that no write of
    * that value was invoked before the observation completed, and no write at all completed before
    * the observation was invoked. Otherwise it becomes null.
-   *
-   * <p>A system may return an explicit initial value, such as an empty string, for an absent key.
-   * {@code delete} therefore restores such an initial value, unless some read returned null.
    */
   public Register in(History history, int[] invocations) {
     if (!initial.equals(INFERRED)) {
-      return initial instanceof Json.Null
-              || !containsDelete(history, invocations)
-              || readsNull(history, invocations)
-          ? this
-          : new Register(name, withCas, initial, initial);
+      return this;
     }
     KeyHistory recorded = new KeyHistory(history, this, invocations);
     Map<Json, Integer> written = new HashMap<>();
@@ -96,19 +88,17 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
     return new Register(name, withCas, Json.NULL);
   }
 
-  private static boolean containsDelete(History history, int[] invocations) {
-    return Arrays.stream(invocations)
-        .anyMatch(invocation -> Synonyms.canonical(history.f(invocation)).equals(DELETE));
-  }
-
-  private static boolean readsNull(History history, int[] invocations) {
-    return Arrays.stream(invocations)
-        .filter(invocation -> Synonyms.canonical(history.f(invocation)).equals(READ))
-        .map(history::counterpart)
-        .anyMatch(end ->
-            end >= 0
-                && history.type(end) == EventType.OK
-                && history.value(end) instanceof Json.Null);
+  /**
+   * Returns this model for a system that answers with the initial value, such as an empty string,
+   * for a deleted key. Returns empty if that makes no difference to the given operations.
+   */
+  Optional<Register> withInitialAsAbsent(History history, int[] invocations) {
+    return !initial.equals(deletedValue)
+            && !initial.equals(INFERRED)
+            && Arrays.stream(invocations)
+                .anyMatch(invocation -> Synonyms.canonical(history.f(invocation)).equals(DELETE))
+        ? Optional.of(new Register(name, withCas, initial, initial))
+        : Optional.empty();
   }
 
   @Override
@@ -130,7 +120,7 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
 
   @Override
   public boolean isRefused(Call call) {
-    return call.f().equals(CAS) && Refusals.isRefusal(call.result(), call.argument());
+    return call.f().equals(CAS) && Json.of(false).equals(call.result());
   }
 
   @Override

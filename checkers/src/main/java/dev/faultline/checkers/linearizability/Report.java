@@ -205,7 +205,7 @@ final class Report {
     }
     return result(
         Verdict.valid(),
-        "linearizable as "
+        (model instanceof Bank ? "constant total as " : "linearizable as ")
             + modelDescription()
             + ": "
             + Plurals.of(operationCount, "operation")
@@ -223,13 +223,17 @@ final class Report {
     if (model instanceof MapEntry map && !map.returning().containsAll(List.of("write", "delete"))) {
       return "map=" + String.join(",", map.returning());
     }
-    return model.initial() instanceof Json initial
-            && !(initial instanceof Json.Null)
-            && !(model instanceof NumberRegister)
+    Json initial =
+        switch (model) {
+          case Counter counter -> counter.start().equals(Json.of(0)) ? Json.NULL : counter.start();
+          case NumberRegister unused -> Json.NULL;
+          default -> model.initial() instanceof Json value ? value : Json.NULL;
+        };
+    return initial instanceof Json.Null
         ? model.name()
-            + "="
-            + (initial.equals(Register.INFERRED) ? "found" : JsonWriter.toString(initial))
-        : model.name();
+        : model.name()
+            + (model.name().contains("=") ? "," : "=")
+            + (initial.equals(Register.INFERRED) ? "found" : JsonWriter.toString(initial));
   }
 
   synchronized CheckResult result(Verdict verdict, String summary) {

@@ -36,7 +36,11 @@ import java.util.stream.IntStream;
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 record SumOrder(
-    Operations operations, long[] addedAmounts, long[] observedSums, BitSet observingOperations) {
+    Operations operations,
+    long start,
+    long[] addedAmounts,
+    long[] observedSums,
+    BitSet observingOperations) {
 
   Conclusion decide() {
     if (!allReturnSums()) {
@@ -50,7 +54,7 @@ record SumOrder(
                     .thenComparing(i -> addedAmounts[i] == 0)
                     .thenComparing(Comparator.naturalOrder()))
             .toList();
-    long reached = 0;
+    long reached = start;
     int last = -1;
     boolean complete = true;
     for (int next : order) {
@@ -109,7 +113,7 @@ record SumOrder(
     List<Integer> all = new ArrayList<>();
     int[] earliestCompletions = earliestCompletions(order);
     int invoked = 0;
-    long reached = 0;
+    long reached = start;
     for (int position = 0; position < earliestCompletions.length; position++) {
       int next = order.get(position);
       while (invoked < indeterminate.length

@@ -46,6 +46,9 @@ public record Mapping(
     List<Template.Field> results,
     boolean isVerbatim) {
 
+  /** The units of time, each a thousand times the one before. */
+  public static final List<String> UNITS = List.of("ns", "us", "ms", "s");
+
   /** Declares nothing, so that only named formats and built-in layouts are read. */
   public static final Mapping NONE = of(new Json.Obj(Map.of()));
 

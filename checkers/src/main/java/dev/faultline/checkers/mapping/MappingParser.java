@@ -30,7 +30,6 @@ final class MappingParser {
   private static final Pattern OPEN_QUESTION =
       Pattern.compile("(?<![^\\s,\\[{])\\?(?![^\\s,\\]}])");
 
-  private static final List<String> UNITS = List.of("ns", "us", "ms", "s");
   private static final Json NO_RESULT = Json.of("none");
 
   private final Json.Obj document;
@@ -153,7 +152,7 @@ final class MappingParser {
     Optional<String> order = Optional.ofNullable(keys.get("order")).map(Condition::text);
     require(order.orElse("file").matches("file|time"), "time.order must be file or time");
     Json unit = keys.get("unit");
-    int exponent = unit == null ? 0 : UNITS.indexOf(string(unit, "time.unit"));
+    int exponent = unit == null ? 0 : Mapping.UNITS.indexOf(string(unit, "time.unit"));
     require(exponent >= 0, "time.unit must be ns, us, ms or s");
     return new Mapping.Times(
         fieldsOrNull(keys.get("call"), "time.call"),

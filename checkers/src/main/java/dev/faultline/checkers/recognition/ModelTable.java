@@ -70,9 +70,9 @@ public final class ModelTable {
       List.of(
           new Linearizable("owned-mutex", "one holder, and only the holder may release"),
           new Linearizable("reentrant-mutex", "the holder may acquire it again"),
+          new Linearizable("mutex", "one holder, and any client may release"),
           new Linearizable("owned-semaphore", "several holders, and only a holder may release"),
-          new Linearizable("semaphore", "several holders, and any client may release"),
-          new Linearizable("mutex", "one holder, and any client may release"));
+          new Linearizable("semaphore", "several holders, and any client may release"));
 
   private static final String EVENTUAL =
       "eventually consistent: only the final reads must be up to date";
@@ -237,13 +237,15 @@ public final class ModelTable {
     if (callsOnly("read write cas delete")) {
       return readsCollections && !writesCollections ? List.of() : REGISTERS;
     }
-    Candidate counter = new Linearizable("counter", "numbers are added, and reads return the sum");
+    Candidate counter = new Linearizable("counter", "starts at 0; with counter=10, at 10");
+    Candidate found = new Linearizable("counter=found", "starts with the value first read");
     if (callsOnly("add read add-and-get") && calls("add-and-get")) {
-      return List.of(counter);
+      return List.of(counter, found);
     }
     if (callsOnly("add read") && readsScalars && !readsCollections) {
       return List.of(
           counter,
+          found,
           new WithChecker(
               new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO), EVENTUAL));
     }

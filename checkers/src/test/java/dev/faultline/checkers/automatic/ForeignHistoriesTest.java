@@ -54,6 +54,42 @@ class ForeignHistoriesTest {
         .isEqualTo(verdict);
   }
 
+  /** Each operation is {@code f argument -> type value}, optionally followed by its error. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "write 1 -> ok 1; read null -> fail null [:key-does-not-exist x] | INVALID",
+        "read null -> fail null [:key-does-not-exist x]; write 1 -> ok 1 | VALID",
+        "write [7,1] -> ok [7,1]; read [7,null] -> fail [7,null] key-does-not-exist | INVALID",
+        "write 1 -> ok 1; cas [1,2] -> fail [1,2] key-does-not-exist | INVALID",
+        "cas [null,2] -> fail [null,2] key-does-not-exist; read null -> ok null | VALID",
+        "write 1 -> ok 1; read null -> fail null timeout; read null -> ok 1 | VALID",
+        "write 1 -> ok 1; cas [1,2] -> fail [1,2] [:precondition-failed 1] | INVALID",
+        "write 1 -> ok 1; cas [1,2] -> fail [1,2] ['precondition-failed', 'expected 1'] | INVALID",
+        "write 1 -> ok 1; cas [1,2] -> fail [1,2] [Errno 111] refused | VALID",
+        // Only false is a refusal. 0 may be the status of a success.
+        "write 1 -> ok 1; cas [5,2] -> ok false; read null -> ok 1 | VALID",
+        "cas [null,2] -> ok true; cas [2,3] -> ok 0; read null -> ok 3 | UNKNOWN",
+        // Two keys, or a stale read of one register of pairs.
+        "write [1,2] -> ok [1,2]; write [2,3] -> ok [2,3]; read null -> ok [1,2] | UNKNOWN",
+        "write [1,2] -> ok [1,2]; write [2,3] -> ok [2,3]; read null -> ok [2,3] | VALID",
+        "enqueue [1,2] -> ok [1,2]; dequeue null -> ok [2,3] | INVALID"
+      })
+  void onlyTheFormatSaysWhatACompletionMeans(String operations, String verdict) throws IOException {
+    StringBuilder table = new StringBuilder("process\ttype\tf\tvalue\terror\n");
+    for (String operation : operations.split("; ", -1)) {
+      String[] words = (operation + " ").split(" ", 6);
+      table.append("0\tinvoke\t%s\t%s\t\n".formatted(words[0], words[1]));
+      table.append("0\t%s\t%s\t%s\t%s\n".formatted(words[3], words[0], words[4], words[5].strip()));
+    }
+    Path file = Files.writeString(directory.resolve("history.tsv"), table);
+
+    CheckResult result = HistoryFile.open(file).check(new AutomaticChecker());
+    assertThat(result.verdict().word()).as(result.summary()).isEqualTo(verdict);
+  }
+
   /** One operation after the other, as {@code f argument -> answer}, after an optional model. */
   @ParameterizedTest
   @CsvSource(
@@ -85,8 +121,18 @@ class ForeignHistoriesTest {
         "number-register=after: INCRBY 2 -> 2; INCRBY 3 -> 5; SET 5 -> 5; cas [5,7] -> true; DEL null -> 1; GET null ->"
             + " null; DECR null -> -1 | VALID | number-register=after",
         // A key that is not there, at first and again.
-        "cas-register=\"\": get null -> \"\"; put 7 -> 7; delete null -> null; get null -> \"\" | VALID |"
-            + " cas-register",
+        "cas-register=\"\": get null -> \"\"; put 7 -> 7; delete null -> null; get null -> \"\" | UNKNOWN |"
+            + " absent: [\"\"]",
+        "cas-register=5: delete null -> null; get null -> 5 | UNKNOWN | 5 is read after a delete",
+        // A counter that was in use before.
+        "read null -> 10; add 1 -> 1; read null -> 11 | UNKNOWN | VALID as counter=found",
+        "read null -> 10; add 1 -> 1; read null -> 10; read null -> 12 | INVALID | counter",
+        "add 4 -> 4; read null -> 14 | INVALID | 14",
+        "counter=10: add 4 -> 4; read null -> 14 | VALID | counter=10",
+        "counter=10: add 4 -> 4; read null -> 4 | INVALID | since it started at 10",
+        "counter=-3: read null -> -3; add 4 -> 4; read null -> 1 | VALID | counter=-3",
+        "counter=after,10: incr null -> 11; incr null -> 12 | VALID | counter=after,10",
+        "counter=after,10: incr null -> 1; incr null -> 2 | INVALID | starts at 10",
         "cas-register=\"\": get null -> \"\"; put 7 -> 7; delete null -> null; get null -> 7 | INVALID | read 7",
         "cas-register=\"\": get null -> \"\"; put 7 -> 7; get null -> \"\" | INVALID | read",
         "cas-register=0: get null -> 0; put 7 -> 7; delete null -> null; get null -> null | VALID | cas-register=0",
@@ -95,8 +141,6 @@ class ForeignHistoriesTest {
         "dequeue null -> null; enqueue 1 -> 1; dequeue null -> 1 | VALID | queue",
         // It was completed, and the answer was no.
         "write 1 -> 1; cas [5,2] -> false; read null -> 1 | VALID | cas-register",
-        "write 1 -> 1; cas [5,2] -> {\"swapped\":false}; read null -> 1 | VALID | cas-register",
-        "write 1 -> 1; cas [5,2] -> 0; read null -> 1 | VALID | cas-register",
         "write 1 -> 1; cas [1,2] -> false | INVALID | 1",
         "write 1 -> 1; cas [1,2] -> true; read null -> 2 | VALID | cas-register",
         "acquire null -> true; acquire null -> false; release null -> true | VALID | owned-mutex",

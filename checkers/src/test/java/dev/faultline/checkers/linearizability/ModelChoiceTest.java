@@ -35,8 +35,8 @@ class ModelChoiceTest {
     assertThat(suggested(new Script().did(0, "write", "1"))).isEqualTo("cas-register");
     assertThat(suggested(new Script().did(0, "cas", "[1,2]"))).isEqualTo("cas-register");
     assertThat(suggested(new Script().did(0, "append", "\"a\""))).isEqualTo("append-kv");
-    assertThat(suggested(new Script().did(0, "acquire", "null"))).isEqualTo("mutex");
-    assertThat(suggested(new Script().did(0, "acquire", "null", "7"))).isEqualTo("mutex");
+    assertThat(suggested(new Script().did(0, "acquire", "null"))).isEqualTo("semaphore");
+    assertThat(suggested(new Script().did(0, "acquire", "null", "7"))).isEqualTo("semaphore");
     assertThat(suggested(new Script().did(0, "dequeue", "null"))).isEqualTo("at-least-once-queue");
 
     assertThat(suggested(new Script().did(0, "add", "1").did(0, "remove", "1"))).isEqualTo("set");
