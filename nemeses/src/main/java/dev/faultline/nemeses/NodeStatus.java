@@ -59,17 +59,6 @@ public record NodeStatus(
     return appliedIndex < Long.MAX_VALUE;
   }
 
-  /**
-   * The former name of {@link #reportsAppliedIndex}.
-   *
-   * @deprecated Use {@link #reportsAppliedIndex} instead.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean tellsApplied() {
-    return reportsAppliedIndex();
-  }
-
   /** Returns whether the node claims to be the leader. */
   public boolean claimsLeadership() {
     return node.equals(leader);

@@ -10,10 +10,6 @@ import java.util.List;
  */
 interface BuiltInModel<S> extends Model<S> {
 
-  @Override
-  default Call normalize(Call call, int process) {
-    return call;
-  }
 
   /** Returns whether the result of a successful call, as it was recorded, can make it illegal. */
   default boolean usesResult(Call call) {
@@ -29,31 +25,5 @@ interface BuiltInModel<S> extends Model<S> {
         .contains(Synonyms.canonical(call.f()));
   }
 
-  @Override
-  default boolean dependsOnProcess() {
-    return false;
-  }
 
-  @Override
-  default Model<?> specializeTo(List<Call> calls) {
-    return this;
-  }
-
-  @Deprecated
-  @Override
-  default Call understood(Call call, int process) {
-    return normalize(call, process);
-  }
-
-  @Deprecated
-  @Override
-  default boolean asksWhoCalled() {
-    return dependsOnProcess();
-  }
-
-  @Deprecated
-  @Override
-  default Model<?> knowing(List<Call> calls) {
-    return specializeTo(calls);
-  }
 }

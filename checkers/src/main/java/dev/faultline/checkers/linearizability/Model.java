@@ -100,31 +100,11 @@ public interface Model<S> {
    * @param process the process that invoked the call
    */
   default Call normalize(Call call, int process) {
-    return understood(call, process);
-  }
-
-  /**
-   * The former name of {@link #normalize}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #normalize} instead.
-   */
-  @Deprecated
-  default Call understood(Call call, int process) {
     return call;
   }
 
   /** Returns whether the result of {@link #normalize} depends on the calling process. */
   default boolean dependsOnProcess() {
-    return asksWhoCalled();
-  }
-
-  /**
-   * The former name of {@link #dependsOnProcess}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #dependsOnProcess} instead.
-   */
-  @Deprecated
-  default boolean asksWhoCalled() {
     return false;
   }
 
@@ -182,16 +162,6 @@ public interface Model<S> {
    * which explores the merged state only once.
    */
   default Model<?> specializeTo(List<Call> calls) {
-    return knowing(calls);
-  }
-
-  /**
-   * The former name of {@link #specializeTo}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #specializeTo} instead.
-   */
-  @Deprecated
-  default Model<?> knowing(List<Call> calls) {
     return this;
   }
 }

@@ -84,31 +84,11 @@ public interface NondeterministicModel<S> {
    * the state.
    */
   default Call normalize(Call call, int process) {
-    return understood(call, process);
-  }
-
-  /**
-   * The former name of {@link #normalize}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #normalize} instead.
-   */
-  @Deprecated
-  default Call understood(Call call, int process) {
     return call;
   }
 
   /** Returns whether the result of {@link #normalize} depends on the calling process. */
   default boolean dependsOnProcess() {
-    return asksWhoCalled();
-  }
-
-  /**
-   * The former name of {@link #dependsOnProcess}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #dependsOnProcess} instead.
-   */
-  @Deprecated
-  default boolean asksWhoCalled() {
     return false;
   }
 
@@ -190,20 +170,6 @@ public interface NondeterministicModel<S> {
     @Override
     public boolean dependsOnProcess() {
       return object.dependsOnProcess();
-    }
-
-    @Deprecated
-    @Override
-    @SuppressWarnings("InlineMeSuggester")
-    public Call understood(Call call, int process) {
-      return normalize(call, process);
-    }
-
-    @Deprecated
-    @Override
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean asksWhoCalled() {
-      return dependsOnProcess();
     }
 
     @Override

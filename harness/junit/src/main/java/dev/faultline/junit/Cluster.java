@@ -142,17 +142,6 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * The former name of {@link #inject}.
-   *
-   * @deprecated Use {@link #inject} instead.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public List<String> strike(String fault) {
-    return inject(fault);
-  }
-
-  /**
    * Heals all active faults, restarts killed nodes, and waits until the cluster is as ready as it
    * was at startup. Safe to call when no fault is active.
    *

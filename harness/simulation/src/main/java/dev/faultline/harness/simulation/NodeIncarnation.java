@@ -276,8 +276,7 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   @Override
-  @SuppressWarnings("deprecation")
-  public void tell(Supplier<? extends NodeEvent> event) {
+  public void report(Supplier<? extends NodeEvent> event) {
     cluster.report(event);
   }
 

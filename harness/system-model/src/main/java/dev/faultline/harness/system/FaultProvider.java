@@ -55,16 +55,6 @@ public interface FaultProvider {
    * that method again.
    */
   default void forceEnd(FaultedNode node) throws Exception {
-    mend(node);
-  }
-
-  /**
-   * The former name of {@link #forceEnd}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #forceEnd} instead.
-   */
-  @Deprecated
-  default void mend(FaultedNode node) throws Exception {
     end(node);
   }
 
@@ -73,16 +63,6 @@ public interface FaultProvider {
    * When the fault ends, the node is killed, whether or not it is still running, and restarted.
    */
   default boolean mayCrashNodes() {
-    return endsNodes();
-  }
-
-  /**
-   * The former name of {@link #mayCrashNodes}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #mayCrashNodes} instead.
-   */
-  @Deprecated
-  default boolean endsNodes() {
     return false;
   }
 

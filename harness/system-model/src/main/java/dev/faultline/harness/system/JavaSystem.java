@@ -1,5 +1,7 @@
 package dev.faultline.harness.system;
 
+import dev.faultline.nemeses.NodeState;
+
 import dev.faultline.harness.Plugins;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.File;
@@ -117,11 +119,9 @@ public abstract class JavaSystem implements SystemUnderTest {
     return false;
   }
 
-  @Deprecated
   @Override
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean tellsStatus() {
-    return false;
+  public boolean reportsStatus() {
+    return nodeStateFields().contains(NodeState.Field.ROLE);
   }
 
   @Override

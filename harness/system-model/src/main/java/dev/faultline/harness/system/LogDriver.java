@@ -72,10 +72,9 @@ public interface LogDriver extends SystemDriver {
     throw new UnsupportedOperationException("this driver does not say who leads");
   }
 
-  @Deprecated
   @Override
-  default boolean tellsStatus() {
-    return Leaders.overridesLeads(this, LogDriver.class);
+  default boolean reportsStatus() {
+    return Leaders.overridesLeads(this, LogDriver.class) || SystemDriver.super.reportsStatus();
   }
 
   @Override

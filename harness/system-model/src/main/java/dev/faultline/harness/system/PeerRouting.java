@@ -38,17 +38,6 @@ public enum PeerRouting {
     return this == SOCKS || this == JAVA;
   }
 
-  /**
-   * The former name of {@link #usesSocksProxy}.
-   *
-   * @deprecated Use {@link #usesSocksProxy} instead.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean hasFront() {
-    return usesSocksProxy();
-  }
-
   /** Returns whether a node also sends messages on connections that its peers opened. */
   public boolean isTwoWay() {
     return usesSocksProxy() || this == NAMES;

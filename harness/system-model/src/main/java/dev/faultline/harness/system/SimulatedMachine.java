@@ -92,17 +92,7 @@ public interface SimulatedMachine {
    *
    * @param event creates the event; called only if there is an observer
    */
-  default void report(Supplier<? extends NodeEvent> event) {
-    tell(event);
-  }
-
-  /**
-   * The former name of {@link #report}, which calls this method unless it is overridden.
-   *
-   * @deprecated Call {@link #report} instead.
-   */
-  @Deprecated
-  void tell(Supplier<? extends NodeEvent> event);
+  void report(Supplier<? extends NodeEvent> event);
 
   /**
    * Asserts an agreement invariant across all nodes and all their restarts: every fact reported for

@@ -122,19 +122,17 @@ public interface StoreDriver extends SystemDriver {
     throw new UnsupportedOperationException("this driver does not remove keys");
   }
 
-  @Deprecated
   @Override
-  default Optional<Keyspace> below(String prefix) {
+  default Optional<Keyspace> withKeyPrefix(String prefix) {
     return Leaders.overridesMethod(
             this, StoreDriver.class, "remove", String.class, InetSocketAddress.class)
         ? Optional.of(new StoreKeyspace(this, prefix))
         : Optional.empty();
   }
 
-  @Deprecated
   @Override
-  default boolean tellsStatus() {
-    return Leaders.overridesLeads(this, StoreDriver.class);
+  default boolean reportsStatus() {
+    return Leaders.overridesLeads(this, StoreDriver.class) || SystemDriver.super.reportsStatus();
   }
 
   @Override

@@ -62,16 +62,6 @@ public interface SystemDriver {
    * system.
    */
   default Optional<Keyspace> withKeyPrefix(String prefix) {
-    return below(prefix);
-  }
-
-  /**
-   * The former name of {@link #withKeyPrefix}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #withKeyPrefix} instead.
-   */
-  @Deprecated
-  default Optional<Keyspace> below(String prefix) {
     return Optional.empty();
   }
 
@@ -91,7 +81,7 @@ public interface SystemDriver {
    * accepted writes before, when one accepts a write and the others serve a read.
    */
   default boolean reportsStatus() {
-    return tellsStatus() || nodeStateFields().contains(NodeState.Field.ROLE);
+    return nodeStateFields().contains(NodeState.Field.ROLE);
   }
 
   /**
@@ -109,16 +99,6 @@ public interface SystemDriver {
   default NodeState readNodeState(InetSocketAddress node) throws Exception {
     throw new UnsupportedOperationException(
         "a driver with nodeStateFields must override readNodeState");
-  }
-
-  /**
-   * The former name of {@link #reportsStatus}, which calls this method unless it is overridden.
-   *
-   * @deprecated Override and call {@link #reportsStatus} instead.
-   */
-  @Deprecated
-  default boolean tellsStatus() {
-    return false;
   }
 
   /**

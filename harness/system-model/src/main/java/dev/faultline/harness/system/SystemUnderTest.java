@@ -60,17 +60,6 @@ public interface SystemUnderTest extends SystemDriver {
    * port, rather than a bug in the system.
    */
   default boolean isEnvironmentFailure(int exitCode) {
-    return blamesTheMachine(exitCode);
-  }
-
-  /**
-   * The former name of {@link #isEnvironmentFailure}, which calls this method unless it is
-   * overridden.
-   *
-   * @deprecated Override and call {@link #isEnvironmentFailure} instead.
-   */
-  @Deprecated
-  default boolean blamesTheMachine(int exitCode) {
     return false;
   }
 
@@ -193,9 +182,8 @@ public interface SystemUnderTest extends SystemDriver {
     return true;
   }
 
-  @Deprecated
   @Override
-  default boolean tellsStatus() {
+  default boolean reportsStatus() {
     return true;
   }
 

@@ -42,17 +42,6 @@ public enum Timekeeping {
     };
   }
 
-  /**
-   * The former name of {@link #mayUseWallClock}.
-   *
-   * @deprecated Use {@link #mayUseWallClock} instead.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean asksTheMachine() {
-    return mayUseWallClock();
-  }
-
   /** Returns the name of this value in a system file. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
