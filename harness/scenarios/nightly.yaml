@@ -3,5 +3,5 @@ name: nightly
 duration: 5m
 faults: [partition, kill, pause, slow, lossy, reset]
 every: 8s
-for: 4s
+fault-duration: 4s
 rate: 400

@@ -5,7 +5,6 @@
 name: etcd-compare-only
 system: etcd
 cluster: simulated
-emulation: v2
 nodes: 3
 workload: requests
 exclude-requests: lease,compact,nested-txn,past-read,past-read-in-txn

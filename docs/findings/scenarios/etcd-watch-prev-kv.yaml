@@ -5,7 +5,6 @@
 name: etcd-watch-prev-kv
 system: systems/etcd-threads.yaml
 cluster: simulated
-emulation: v2
 nodes: 1
 arguments: [--backend-batch-limit=1]
 workload: watch

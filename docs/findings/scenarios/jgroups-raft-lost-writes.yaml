@@ -7,7 +7,6 @@
 name: jgroups-raft-lost-writes
 system: jgroups-raft
 cluster: simulated
-emulation: v2
 rate: 60
 duration: 15s
 without: [power-loss, stall, delay, loss, race]

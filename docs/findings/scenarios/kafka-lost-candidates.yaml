@@ -10,7 +10,6 @@
 name: kafka-lost-candidates
 system: kafka
 cluster: simulated
-emulation: v2
 nodes: 5
 arguments: [controller.quorum.election.timeout.ms=300, controller.quorum.fetch.timeout.ms=1000]
 keys: 1

@@ -7,7 +7,6 @@
 name: ratis-snapshot-overtakes
 system: ratis
 cluster: simulated
-emulation: v2
 arguments: [raft.server.snapshot.auto.trigger.threshold=100, raft.server.log.segment.size.max=2KB]
 concurrency: 4
 readers: 0

@@ -4,7 +4,6 @@
 name: ratis-stale-reads
 system: ratis
 cluster: simulated
-emulation: v2
 keys: 1
 readers: 80
 rate: 60

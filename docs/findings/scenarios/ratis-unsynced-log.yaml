@@ -5,7 +5,6 @@
 name: ratis-unsynced-log
 system: ratis
 cluster: simulated
-emulation: v2
 nodes: 1
 rate: 20
 duration: 5s

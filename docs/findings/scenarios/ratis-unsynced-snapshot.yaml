@@ -7,7 +7,6 @@
 name: ratis-unsynced-snapshot
 system: ratis
 cluster: simulated
-emulation: v2
 arguments: [raft.server.snapshot.auto.trigger.threshold=20, raft.server.log.segment.size.max=2KB]
 concurrency: 4
 readers: 0

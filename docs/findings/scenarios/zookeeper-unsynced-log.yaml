@@ -5,7 +5,6 @@
 name: zookeeper-unsynced-log
 system: zookeeper
 cluster: simulated
-emulation: v2
 ops-per-key: 2
 rate: 20
 duration: 8s

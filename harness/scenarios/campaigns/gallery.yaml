@@ -26,13 +26,13 @@ matrix:
     workload: [register, append]
     faults: pause:leader
     every: 8s
-    for: 4s
+    fault-duration: 4s
   - name: two-primaries
     system: postgresql-standby
     workload: append
     faults: pause:one
     every: 12s
-    for: 8s
+    fault-duration: 8s
   - name: weaker
     system: postgresql
     arguments: [isolation=repeatable-read]
@@ -58,14 +58,14 @@ matrix:
     cas: 6
     faults: kill:all
     every: 5s
-    for: 1s
+    fault-duration: 1s
     duration: 5s
   - name: power-cut
     system: nats
     workload: set
     faults: disk:lost-writes
     every: 6s
-    for: 2s
+    fault-duration: 2s
     seeds: [2]
   - name: cut-off
     cluster: simulated
@@ -77,7 +77,7 @@ matrix:
     duration: 20s
     faults: partition:isolate-leader
     every: 3s
-    for: 2s
+    fault-duration: 2s
     seeds: [1]
   - name: one-replica
     system: kafka
@@ -86,5 +86,5 @@ matrix:
     keys: 12
     faults: partition:isolate-one
     every: 11s
-    for: 8s
+    fault-duration: 8s
     duration: 30s

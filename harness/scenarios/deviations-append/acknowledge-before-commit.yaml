@@ -8,4 +8,4 @@ ops-per-key: 60
 duration: 20s
 faults: [partition:isolate-leader]
 every: 4s
-for: 3s
+fault-duration: 3s

@@ -12,6 +12,6 @@ rate: 2000
 duration: 40s
 faults: [partition:isolate-leader]
 every: 1600ms
-for: 1200ms
+fault-duration: 1200ms
 heartbeat: 60ms
 election: 300ms

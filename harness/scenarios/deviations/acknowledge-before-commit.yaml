@@ -4,4 +4,4 @@ deviation: acknowledge-before-commit
 duration: 20s
 faults: [partition:isolate-leader]
 every: 4s
-for: 3s
+fault-duration: 3s

@@ -4,4 +4,4 @@ deviation: acknowledge-before-flush
 duration: 30s
 faults: [kill:all]
 every: 6s
-for: 1s
+fault-duration: 1s

@@ -5,4 +5,4 @@ deviation: apply-twice
 duration: 30s
 faults: [partition:deaf-leader]
 every: 4s
-for: 3s
+fault-duration: 3s

@@ -7,6 +7,6 @@ rate: 800
 keys: 3
 faults: [partition:isolate-leader]
 every: 1600ms
-for: 1200ms
+fault-duration: 1200ms
 heartbeat: 60ms
 election: 300ms

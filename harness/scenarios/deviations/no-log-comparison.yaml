@@ -4,4 +4,4 @@ deviation: no-log-comparison
 duration: 60s
 faults: [partition, kill, pause]
 every: 2s
-for: 3s
+fault-duration: 3s

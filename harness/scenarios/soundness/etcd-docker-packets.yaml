@@ -7,4 +7,4 @@ nodes: 3
 duration: 30s
 faults: [partition, kill, pause, lossy, disconnect]
 every: 5s
-for: 2500ms
+fault-duration: 2500ms

@@ -6,4 +6,4 @@ nodes: 3
 duration: 30s
 faults: [partition, kill, pause, slow]
 every: 5s
-for: 2500ms
+fault-duration: 2500ms

@@ -3,4 +3,4 @@ name: soundness-every-fault
 duration: 20s
 faults: [partition, kill, pause, slow, bandwidth, slice, lossy, reset]
 every: 3s
-for: 2s
+fault-duration: 2s

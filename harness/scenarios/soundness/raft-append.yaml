@@ -8,4 +8,4 @@ ops-per-key: 60
 duration: 30s
 faults: [partition, kill, pause, slow]
 every: 5s
-for: 2500ms
+fault-duration: 2500ms

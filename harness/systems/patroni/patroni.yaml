@@ -56,7 +56,7 @@ run:
   rate: 60
   faults: [kill, pause, partition]
   every: 45s
-  for: 30s  # mostly longer than the leader lock lasts
+  fault-duration: 30s  # mostly longer than the leader lock lasts
   duration: 90s
   start-timeout: 3m
   recovery: 2m

@@ -1,6 +1,5 @@
 # Threads stall after the comparison, while other clients change the key.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: register
 arguments: max-log-bytes=65536

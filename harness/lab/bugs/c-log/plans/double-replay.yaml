@@ -1,6 +1,5 @@
 # The node crashes after it renames the snapshot, but before it empties the log.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=512

@@ -1,6 +1,5 @@
 # A write to the log fails, and the node restarts before the next snapshot.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=65536

@@ -1,6 +1,5 @@
 # The power fails just after compaction has emptied the log, which undoes the rename.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=512

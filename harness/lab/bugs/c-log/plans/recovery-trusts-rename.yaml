@@ -1,6 +1,5 @@
 # A crash leaves the rename of the snapshot unsynced, and the power fails during the recovery.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=2048

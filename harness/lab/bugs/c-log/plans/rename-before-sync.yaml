@@ -1,6 +1,5 @@
 # The power fails just after the rename, which survives while the contents do not.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=64

@@ -1,6 +1,5 @@
 # A crash tears a record, and a second one interrupts the repair.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=65536

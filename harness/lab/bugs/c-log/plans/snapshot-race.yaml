@@ -1,6 +1,5 @@
 # The writer stalls before it copies the table, and the node restarts from that snapshot.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=512

@@ -1,6 +1,5 @@
 # A sync of the log fails. The restarted store serves that batch from the page cache, and then loses power.
 cluster: simulated
-emulation: v2
 seed: 1
 workload: ordered-list
 arguments: max-log-bytes=65536

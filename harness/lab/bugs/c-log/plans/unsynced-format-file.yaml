@@ -1,6 +1,5 @@
 # The power fails before the kernel has written back the files of the first start.
 cluster: simulated
-emulation: v2
 seed: 1
 rate: 100
 duration: 3s

@@ -1,6 +1,5 @@
 # The only follower with an acknowledged entry loses power during its sync, and the leader dies.
 cluster: simulated
-emulation: v2
 seed: 2
 nodes: 3
 workload: write-once

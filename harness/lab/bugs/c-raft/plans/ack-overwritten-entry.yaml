@@ -1,6 +1,5 @@
 # An isolated leader rejoins while its clients still wait for their writes.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

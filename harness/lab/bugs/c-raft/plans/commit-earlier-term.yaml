@@ -1,6 +1,5 @@
 # A re-elected leader commits part of its old suffix, which a rival with a later term then overwrites.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

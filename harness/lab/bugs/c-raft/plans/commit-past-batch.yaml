@@ -1,6 +1,5 @@
 # A deposed leader with an uncommitted suffix gets a batch that ends before the conflict.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

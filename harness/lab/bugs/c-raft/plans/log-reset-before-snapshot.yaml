@@ -1,6 +1,5 @@
 # A lagging follower crashes just before it renames a received snapshot into place.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register

@@ -1,6 +1,5 @@
 # After a full restart, a lagging follower confirms reads before the new leader can commit.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register

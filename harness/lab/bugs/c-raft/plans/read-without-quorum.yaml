@@ -1,6 +1,5 @@
 # An isolated leader serves reads while its successor accepts writes.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register

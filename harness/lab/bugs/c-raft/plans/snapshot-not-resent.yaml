@@ -1,6 +1,5 @@
 # A lagging follower crashes while it saves a snapshot, and returns under the same leader.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register

@@ -1,6 +1,5 @@
 # A crash tears a record, and a second restart drops the writes that followed it.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 1
 workload: write-once

@@ -1,6 +1,5 @@
 # A power loss after a compaction brings back the old log.
 cluster: simulated
-emulation: v2
 seed: 3
 nodes: 1
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A deposed leader with a long uncommitted suffix campaigns after its successor has committed.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A voter restarts between the requests of two candidates of the same term.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register

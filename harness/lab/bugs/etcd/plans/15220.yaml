@@ -1,6 +1,5 @@
 # Watchers request progress while they catch up.
 cluster: simulated
-emulation: v2
 seed: 1
 election: 500ms
 workload: watch
@@ -9,5 +8,5 @@ nodes: 1
 faults: none
 duration: 4s
 rate: 100
-bookmarks: yes
+progress-requests: yes
 watch-traffic: no-compaction

@@ -1,6 +1,5 @@
 # Watches stay open while their node installs a snapshot.
 cluster: simulated
-emulation: v2
 seed: 1
 election: 500ms
 workload: watch
@@ -9,10 +8,10 @@ nodes: 3
 faults: [partition:isolate-one]
 duration: 10s
 rate: 50
-bookmarks: no
+progress-requests: no
 arguments: --snapshot-count=200
 every: 8s
-for: 4s
+fault-duration: 4s
 fault-until: 5800 writes
 without: [loss, delay, stall, power-loss]
 watch-styles: long-lived

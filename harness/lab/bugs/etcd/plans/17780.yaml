@@ -1,6 +1,5 @@
 # A nearly idle node is killed while it compacts at a deletion.
 cluster: simulated
-emulation: v2
 seed: 1
 election: 200ms
 workload: watch
@@ -9,7 +8,7 @@ nodes: 1
 faults: none
 duration: 15s
 rate: 20
-bookmarks: no
+progress-requests: no
 heartbeat: 40ms
 arguments: --experimental-compaction-batch-limit=1
 watch-traffic: fresh-keys,frequent-compaction

@@ -1,6 +1,5 @@
 # Watches start at the revision of the last compaction.
 cluster: simulated
-emulation: v2
 seed: 1
 election: 500ms
 workload: watch
@@ -9,6 +8,6 @@ nodes: 1
 faults: none
 duration: 4s
 rate: 100
-bookmarks: no
+progress-requests: no
 watch-styles: past
 watch-traffic: deletes,frequent-compaction

@@ -1,6 +1,5 @@
 # Watches start at the revision of the last compaction, after restarts.
 cluster: simulated
-emulation: v2
 election: 200ms
 workload: watch
 concurrency: 8
@@ -8,9 +7,9 @@ nodes: 1
 faults: [kill]
 duration: 12s
 rate: 20
-bookmarks: no
+progress-requests: no
 every: 500ms
-for: 100ms
+fault-duration: 100ms
 heartbeat: 40ms
 watch-styles: past
 watch-traffic: fresh-keys,frequent-compaction

@@ -1,6 +1,5 @@
 # Watchers of future revisions request progress.
 cluster: simulated
-emulation: v2
 seed: 1
 election: 500ms
 workload: watch
@@ -9,6 +8,6 @@ nodes: 1
 faults: none
 duration: 4s
 rate: 100
-bookmarks: yes
+progress-requests: yes
 watch-styles: long-lived,future
 watch-traffic: no-compaction

@@ -1,6 +1,5 @@
 # Two nodes lead in turn, and the first is isolated again when it has replicated only some of its old entries.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A voter restarts before it hears from the winner, and the old leader then campaigns in the same term.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # An isolated leader acknowledges writes that its successor does not have.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

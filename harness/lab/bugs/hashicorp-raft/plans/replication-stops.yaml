@@ -1,6 +1,5 @@
 # A follower is still down when the leader first tries to send it a snapshot.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A follower lags until it receives a snapshot, and restarts before it takes its own.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A deposed leader returns with uncommitted entries after two more elections.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # All nodes lose power after they have compacted their logs.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

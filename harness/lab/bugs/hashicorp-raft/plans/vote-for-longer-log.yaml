@@ -1,6 +1,5 @@
 # A deposed leader with a long log returns as its successor is isolated; a slow clock keeps the third node a voter.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: ordered-list

@@ -1,6 +1,5 @@
 # A leader can send but not receive, so its successor commits its writes.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: append
@@ -9,5 +8,5 @@ duration: 5s
 election: 300ms
 heartbeat: 60ms
 every: 1600ms
-for: 1200ms
+fault-duration: 1200ms
 faults: [partition:deaf-leader]

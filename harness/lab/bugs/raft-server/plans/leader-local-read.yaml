@@ -1,6 +1,5 @@
 # A paused leader resumes after it was replaced.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: register
@@ -9,7 +8,7 @@ duration: 8s
 election: 300ms
 heartbeat: 60ms
 every: 1600ms
-for: 1200ms
+fault-duration: 1200ms
 faults: [pause:leader]
 keys: 2
 concurrency: 18

@@ -1,6 +1,5 @@
 # Nodes that have missed writes take part in elections.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 workload: append
@@ -9,5 +8,5 @@ duration: 8s
 election: 300ms
 heartbeat: 60ms
 every: 700ms
-for: 1200ms
+fault-duration: 1200ms
 faults: [kill, pause]

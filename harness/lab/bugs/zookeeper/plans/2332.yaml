@@ -1,6 +1,5 @@
 # A server is killed when it has created a log file.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 duration: 4s

@@ -1,6 +1,5 @@
 # The leader is killed during writes.
 cluster: simulated
-emulation: v2
 seed: 1
 nodes: 3
 duration: 6s
@@ -9,5 +8,5 @@ arguments: preallocation=8
 without: [power-loss]
 faults: [kill:leader]
 every: 1500ms
-for: 300ms
+fault-duration: 300ms
 readers: 0

@@ -23,4 +23,4 @@ x-faultline:
   http: {headers: {Authorization: Bearer @HEADER@}}
   operations: {ping: {do: "POST /?password=@QUERY@"}}
   rules: {key: {ask: GET /key, always: "@ENV_FILE@"}}
-  run: {cluster: simulated, faults: kill, duration: 3s, every: 2s, for: 300ms, rate: 60, recovery: 1s}
+  run: {cluster: simulated, faults: kill, duration: 3s, every: 2s, fault-duration: 300ms, rate: 60, recovery: 1s}

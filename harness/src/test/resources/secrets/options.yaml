@@ -14,4 +14,4 @@ peers: direct
 http: {}
 operations: {ping: {do: POST /}}
 rules: {zero: {ask: GET /, always: 0}}
-run: {nodes: 1, cluster: simulated, faults: kill, duration: 3s, every: 2s, for: 300ms, rate: 20, recovery: 1s}
+run: {nodes: 1, cluster: simulated, faults: kill, duration: 3s, every: 2s, fault-duration: 300ms, rate: 20, recovery: 1s}

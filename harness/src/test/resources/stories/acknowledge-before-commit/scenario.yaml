@@ -5,7 +5,7 @@ cluster: simulated
 arguments: '--entries-in-heartbeats --max-batch-bytes 500 --snapshot-count 200 --snapshot-catchup-entries 50'
 nodes: 3
 workload: append
-bookmarks: yes
+progress-requests: yes
 cas: 2
 consistency-model: strict-serializable
 duplicates: forbidden
@@ -15,7 +15,7 @@ lease-ttl: 2
 locking: service
 ops-per-key: 150
 readers: 50
-sleepers: 20
+stalled-holders: 20
 txn-length: 4
 values: unique
 concurrency: 1
@@ -25,10 +25,10 @@ duration: 300ms
 timeout: 10s
 faults: [partition, pause, slow]
 every: 30s
-for: 3s
+fault-duration: 3s
 heartbeat: 80ms
 election: 2s
 recovery: 60s
 check-time: 60s
-without: [loss, repetition, delay, flicker, drift, leap, stall, outage, decay, tie, ambush, race]
+without: [loss, duplication, delay, power-loss, drift, clock-jump, stall, disk-errors, bit-rot, split-votes, targeted-faults, race]
 seed: '0xf82827e3950a18ae'

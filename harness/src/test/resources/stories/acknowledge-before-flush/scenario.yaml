@@ -5,7 +5,7 @@ cluster: simulated
 arguments: '--entries-in-heartbeats --max-batch-bytes 500 --snapshot-count 200 --snapshot-catchup-entries 50'
 nodes: 3
 workload: register
-bookmarks: yes
+progress-requests: yes
 cas: 2
 group-size: 2
 keys: 2
@@ -13,7 +13,7 @@ lease-ttl: 2
 locking: service
 ops-per-key: 150
 readers: 50
-sleepers: 20
+stalled-holders: 20
 txn-length: 4
 values: unique
 concurrency: 2
@@ -23,10 +23,10 @@ duration: 100ms
 timeout: 1s
 faults: [partition, pause, slow]
 every: 30s
-for: 3s
+fault-duration: 3s
 heartbeat: 20ms
 election: 500ms
 recovery: 60s
 check-time: 60s
-without: [loss, repetition, delay, flicker, drift, leap, stall, outage, decay, tie, ambush]
+without: [loss, duplication, delay, power-loss, drift, clock-jump, stall, disk-errors, bit-rot, split-votes, targeted-faults]
 seed: '0x21539777c9b5118d'

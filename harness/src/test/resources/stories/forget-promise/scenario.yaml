@@ -5,7 +5,7 @@ cluster: simulated
 arguments: '--max-inflight 4 --snapshot-count 30 --snapshot-catchup-entries 10 --auto-compaction-retention 1s'
 nodes: 3
 workload: register
-bookmarks: yes
+progress-requests: yes
 cas: 2
 consistency-model: strict-serializable
 group-size: 2
@@ -14,7 +14,7 @@ lease-ttl: 2
 locking: service
 ops-per-key: 150
 readers: 50
-sleepers: 20
+stalled-holders: 20
 txn-length: 4
 values: unique
 concurrency: 6
@@ -24,10 +24,10 @@ duration: 1600ms
 timeout: 1s
 faults: [slow]
 every: 4s
-for: 100ms
+fault-duration: 100ms
 heartbeat: 50ms
 election: 500ms
 recovery: 60s
 check-time: 60s
-without: [repetition, delay, outage, decay]
+without: [duplication, delay, disk-errors, bit-rot]
 seed: '0x015c9864e671cc05'

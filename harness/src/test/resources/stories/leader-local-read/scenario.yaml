@@ -5,7 +5,7 @@ cluster: simulated
 arguments: '--entries-in-heartbeats --max-batch-bytes 500 --snapshot-count 200 --snapshot-catchup-entries 50'
 nodes: 5
 workload: register
-bookmarks: yes
+progress-requests: yes
 cas: 2
 consistency-model: strict-serializable
 duplicates: forbidden
@@ -15,7 +15,7 @@ lease-ttl: 2
 locking: service
 ops-per-key: 150
 readers: 50
-sleepers: 20
+stalled-holders: 20
 txn-length: 4
 values: unique
 concurrency: 10
@@ -25,7 +25,7 @@ duration: 17700ms
 timeout: 10s
 faults: [partition, pause, slow]
 every: 30s
-for: 3s
+fault-duration: 3s
 heartbeat: 80ms
 election: 2s
 recovery: 60s

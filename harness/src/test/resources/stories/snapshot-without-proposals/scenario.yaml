@@ -5,7 +5,7 @@ cluster: simulated
 arguments: '--max-batch-bytes 500 --max-inflight 1'
 nodes: 3
 workload: register
-bookmarks: yes
+progress-requests: yes
 cas: 2
 consistency-model: strict-serializable
 duplicates: forbidden
@@ -15,7 +15,7 @@ lease-ttl: 2
 locking: service
 ops-per-key: 150
 readers: 50
-sleepers: 20
+stalled-holders: 20
 txn-length: 4
 values: unique
 concurrency: 18
@@ -25,7 +25,7 @@ duration: 11s
 timeout: 1s
 faults: [partition, kill, lossy]
 every: 2s
-for: 1s
+fault-duration: 1s
 heartbeat: 50ms
 election: 500ms
 recovery: 60s

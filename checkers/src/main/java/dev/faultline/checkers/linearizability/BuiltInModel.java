@@ -3,13 +3,8 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.history.Synonyms;
 import java.util.List;
 
-/**
- * A model whose deprecated methods call their replacements, the reverse of {@link Model}'s
- * defaults. Users' models may delegate to a built-in model by either name, and both must give the
- * same answer.
- */
+/** A built-in model, which also knows the parts of a call that it uses. */
 interface BuiltInModel<S> extends Model<S> {
-
 
   /** Returns whether the result of a successful call, as it was recorded, can make it illegal. */
   default boolean usesResult(Call call) {
@@ -24,6 +19,4 @@ interface BuiltInModel<S> extends Model<S> {
     return !List.of("read", "delete", "dequeue", "pop", "drain", "generate")
         .contains(Synonyms.canonical(call.f()));
   }
-
-
 }

@@ -154,7 +154,7 @@ class SimulatedServerIT {
       cluster = "simulated",
       faults = "kill",
       duration = "5s",
-      options = {"nodes=1", "every=2s", "for=500ms", "without=flicker"},
+      options = {"nodes=1", "every=2s", "fault-duration=500ms", "without=power-loss"},
       seeds = "1")
   void keepsWhatItAcknowledged(Report report) {
     assertThat(report.history().size()).isPositive();
@@ -171,7 +171,7 @@ class SimulatedServerIT {
                 .duration(Duration.ofSeconds(5))
                 .option("nodes", "1")
                 .option("every", "2s")
-                .option("for", "500ms")
+                .option("fault-duration", "500ms")
                 .seed("1"));
     assertThat(report.verdict()).isEqualTo(Verdict.invalid());
   }

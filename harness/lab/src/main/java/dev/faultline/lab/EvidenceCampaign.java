@@ -29,7 +29,7 @@ abstract class EvidenceCampaign extends LabCommand {
    */
   final int runCampaign(Path file, int runs, String... options) {
     List<String> arguments = new ArrayList<>(List.of("campaign", file.toString()));
-    arguments.addAll(List.of("--seeds=" + runs, "--seed=" + seed, "--at-once=" + parallelism));
+    arguments.addAll(List.of("--runs=" + runs, "--seed=" + seed, "--threads=" + parallelism));
     arguments.add("--out=" + out);
     arguments.addAll(List.of(options));
     return spec.root().commandLine().execute(arguments.toArray(String[]::new));

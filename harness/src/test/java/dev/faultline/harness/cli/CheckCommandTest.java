@@ -143,18 +143,6 @@ class CheckCommandTest {
   }
 
   @Test
-  void acceptsAnOptionThatHasNoEffectAnyMore() throws IOException {
-    String valid = write("a.log", LOG.formatted("2", "2"));
-    String invalid = write("b.log", LOG.formatted("1", "1"));
-    for (String file : List.of(valid, invalid)) {
-      Ran alone = run("check", file);
-      Ran helped = run("check", "--within-key", file);
-      assertThat(helped.status()).isEqualTo(alone.status());
-      assertThat(helped.out()).isEqualTo(alone.out());
-    }
-  }
-
-  @Test
   void showsAnOrderOnlyWhereThereIsASearch() throws IOException {
     Ran refused = run("check", "--checker", "stats", "--order", write("a.log", LOG));
     assertThat(refused.status()).isEqualTo(254);

@@ -248,7 +248,7 @@ class CheckSoundnessTest {
         "{:process 0 :type :ok :f :write :value 1}\n"
       })
   void theTimeLimitCoversReading(String text) throws IOException {
-    Ran ran = run("check", "--timeout", "1ms", file("h", text.repeat(50_000)));
+    Ran ran = run("check", "--check-time", "1ms", file("h", text.repeat(50_000)));
     assertThat(ran.out()).startsWith("UNKNOWN").contains("timed out while reading");
     assertThat(ran.status()).isEqualTo(2);
   }

@@ -42,7 +42,7 @@ class CiRecipesIT {
         echo '#!/bin/sh' >chaos/build.sh
         chmod +x chaos/build.sh
         echo '{cluster: simulated, deviation: acknowledge-before-flush, workload: set, nodes: 1, rate: 50,
-          duration: 4s, every: 1s, for: 300ms, seeds: [1, 2], matrix: {faults: ["kill:all"]}}' >chaos/nightly.yaml
+          duration: 4s, every: 1s, fault-duration: 300ms, seeds: [1, 2], matrix: {faults: ["kill:all"]}}' >chaos/nightly.yaml
         """);
   }
 

@@ -12,13 +12,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Generates docs/reference/cli.md. */
 final class CommandLinePage {
@@ -51,7 +49,7 @@ final class CommandLinePage {
     commands.forEach(this::command);
     huntJson();
     environment();
-    aliases(commands);
+
     return page;
   }
 
@@ -272,31 +270,5 @@ final class CommandLinePage {
             List.of("`NO_COLOR`", "If set, output has no colors."),
             List.of(
                 "`CI`", "If set, output has no colors, and progress is printed line by line.")));
-  }
-
-  private void aliases(List<CommandSpec> commands) {
-    page.heading(2, "Former names");
-    page.text(
-        """
-        Renamed options still work under their former names, and so do the corresponding keys in files. Stored results,
-        such as `hunt.json` and a run's `scenario.yaml`, use the former names. The same holds for
-        [simulator faults](simulator-faults.md#former-names).
-        """);
-    Map<List<String>, List<String>> users = new LinkedHashMap<>();
-    for (CommandSpec command : commands) {
-      for (OptionSpec option : command.options()) {
-        Optional<String> alias =
-            option.hidden() ? Optional.empty() : OptionAliases.of(command, option);
-        alias.ifPresent(former ->
-            users
-                .computeIfAbsent(
-                    List.of(code(former), code(option.longestName())), unused -> new ArrayList<>())
-                .add(code(name(command))));
-      }
-    }
-    List<List<String>> rows = new ArrayList<>();
-    users.forEach(
-        (names, where) -> rows.add(List.of(names.get(0), names.get(1), String.join(", ", where))));
-    page.table(List.of("Former name", "Current name", "Commands"), rows);
   }
 }

@@ -44,7 +44,7 @@ class CompareIT {
             "5s",
             "--every",
             "2s",
-            "--for",
+            "--fault-duration",
             "1s",
             "--faults",
             "kill,partition",

@@ -170,18 +170,4 @@ class CrashPointsIT {
     assertThat(explained.out()).containsIgnoringWhitespaces("This run can happen on btrfs.");
     assertThat(ext4.status()).as(ext4.out()).isZero();
   }
-
-  @Test
-  void aStoredRunWithoutADiskModelReplaysWithTheFirst() throws IOException {
-    Path scenario = directory.resolve("latest/scenario.yaml");
-    run("--failpoint=power-loss after rename", "--disk-model=v1");
-    String history = Files.readString(directory.resolve("latest/history.ndjson"));
-    assertThat(scenario).content().contains("disk-model: v1\n");
-    Files.writeString(scenario, Files.readString(scenario).replace("disk-model: v1\n", ""));
-
-    CommandLineFixture.run("run", "-f", scenario.toRealPath().toString(), "--out=" + directory);
-
-    assertThat(scenario).content().contains("disk-model: v1\n");
-    assertThat(directory.resolve("latest/history.ndjson")).hasContent(history);
-  }
 }

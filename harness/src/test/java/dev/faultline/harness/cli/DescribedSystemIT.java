@@ -170,7 +170,7 @@ class DescribedSystemIT {
    */
   private Ran runUntilKnown(String... options) {
     String[] always = {
-      "run", "--progress", "plain", "--every", "2s", "--for", "1s", "--out", runs()
+      "run", "--progress", "plain", "--every", "2s", "--fault-duration", "1s", "--out", runs()
     };
     String[] words = Stream.of(always, options).flatMap(Stream::of).toArray(String[]::new);
     Ran ran = run(words);

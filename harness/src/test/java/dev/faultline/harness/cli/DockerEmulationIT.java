@@ -30,7 +30,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -264,25 +263,6 @@ class DockerEmulationIT {
 
     assertThat(ran.status()).as("%s", ran).isEqualTo(1);
     assertThat(ran.out()).containsAnyOf("Stale read", "Lost write");
-  }
-
-  @Test
-  void aStoredRunWithoutAVersionReplaysWithTheFirst() throws IOException {
-    add("back", "command: serve, expose: [8000], scale: 3");
-    add("front", "command: forward back, expose: [8000], depends_on: [back]");
-    services.append(WORKLOAD);
-    Path stored = simulate("--emulation=v1").toRealPath();
-    Path scenario = stored.resolve("scenario.yaml");
-    assertThat(scenario).content().contains("emulation: v1\n");
-    Files.writeString(scenario, Files.readString(scenario).replace("emulation: v1\n", ""));
-
-    Ran replay =
-        CommandLineFixture.run(
-            "run", "-f", scenario.toString(), "--out=" + directory.resolve("again"));
-
-    assertThat(directory.resolve("again/latest/history.ndjson"))
-        .as("%s", replay)
-        .hasSameTextualContentAs(stored.resolve("history.ndjson"));
   }
 
   @ParameterizedTest

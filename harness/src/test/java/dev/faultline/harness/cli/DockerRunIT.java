@@ -35,11 +35,16 @@ class DockerRunIT {
     "--duration=5m",
     "--faults=partition,pause",
     "--every=3s",
-    "--for=2s"
+    "--fault-duration=2s"
   };
 
   private static final String[] SMALL = {
-    "--system=etcd", "--nodes=1", "--duration=5m", "--faults=pause", "--every=3s", "--for=2s"
+    "--system=etcd",
+    "--nodes=1",
+    "--duration=5m",
+    "--faults=pause",
+    "--every=3s",
+    "--fault-duration=2s"
   };
 
   @TempDir Path directory;
@@ -66,7 +71,16 @@ class DockerRunIT {
 
   private void keepsItsPromises(String system) throws Exception {
     String[] options = {
-      "--nodes", "3", "--system", system, "--duration", "12s", "--every", "3s", "--for", "2s"
+      "--nodes",
+      "3",
+      "--system",
+      system,
+      "--duration",
+      "12s",
+      "--every",
+      "3s",
+      "--fault-duration",
+      "2s"
     };
     HarnessProcess harness = onDocker(options);
     for (int i = 0; i < 3 && harness.status() == 2; i++) {
@@ -93,7 +107,7 @@ class DockerRunIT {
             "12s",
             "--every",
             "3s",
-            "--for",
+            "--fault-duration",
             "2s",
             "--seed",
             "42");

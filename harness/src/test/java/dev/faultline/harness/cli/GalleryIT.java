@@ -31,7 +31,12 @@ class GalleryIT {
     assumeTrue(Files.isDirectory(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
     letOthersIn(directory);
     assertValid(
-        directory, "postgresql", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
+        directory,
+        "postgresql",
+        "--faults=kill",
+        "--every=4s",
+        "--fault-duration=1s",
+        "--duration=8s");
   }
 
   @Test
@@ -50,7 +55,7 @@ class GalleryIT {
         "zookeeper",
         "--faults=kill,partition",
         "--every=4s",
-        "--for=2s",
+        "--fault-duration=2s",
         "--duration=11s");
   }
 
@@ -58,7 +63,12 @@ class GalleryIT {
   @Tag("scheduled")
   void kafkaLosesNothingThatItsReplicasHave() {
     assertValid(
-        directory, "kafka", "--faults=kill,partition", "--every=6s", "--for=4s", "--duration=15s");
+        directory,
+        "kafka",
+        "--faults=kill,partition",
+        "--every=6s",
+        "--fault-duration=4s",
+        "--duration=15s");
   }
 
   @Test
@@ -82,7 +92,8 @@ class GalleryIT {
   @Tag("scheduled")
   void natsKeepsItsMessagesWhenServersAreKilled() {
     assumeTrue(Files.exists(Path.of("/usr/sbin/nats-server")), "NATS is not installed");
-    assertValid(directory, "nats", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
+    assertValid(
+        directory, "nats", "--faults=kill", "--every=4s", "--fault-duration=1s", "--duration=8s");
   }
 
   /** Servers that refuse to run as root have to reach the run's directory. */

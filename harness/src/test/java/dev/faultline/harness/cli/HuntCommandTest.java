@@ -141,7 +141,7 @@ class HuntCommandTest {
     assertThat(hunt.err())
         .containsIgnoringWhitespaces(
             "replayed 2 of 2 runs",
-            "0 failed; 1 had no violation with changed programs, so 10 variations");
+            "0 failed; 1 had no violation after a change of the build, so 10 variations");
     assertThat(hunt.out()).contains("13 runs in ");
   }
 
@@ -228,7 +228,7 @@ class HuntCommandTest {
 
   @Test
   void aTimeThatIsNoneIsRefused() {
-    Ran hunt = hunt("--for", "soon");
+    Ran hunt = hunt("--time-limit", "soon");
     assertThat(hunt.status()).isEqualTo(254);
     assertThat(hunt.err()).contains("--time-limit: ", "soon");
   }

@@ -43,7 +43,12 @@ class LargeSystemsIT {
   void consulIsLinearizableWhenItsLeaderIsKilled() {
     assumeInstalled("consul");
     assertValid(
-        directory, "consul", "--faults=kill:leader", "--every=5s", "--for=3s", "--duration=8s");
+        directory,
+        "consul",
+        "--faults=kill:leader",
+        "--every=5s",
+        "--fault-duration=3s",
+        "--duration=8s");
   }
 
   @Test

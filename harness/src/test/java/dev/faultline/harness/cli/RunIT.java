@@ -30,7 +30,9 @@ class RunIT {
   @Test
   @Tag("nightly")
   void theBundledServerKeepsItsPromisesUnderFaults() throws IOException {
-    Ran ran = runUntilKnown("--nodes", "3", "--duration", "12s", "--every", "3s", "--for", "2s");
+    Ran ran =
+        runUntilKnown(
+            "--nodes", "3", "--duration", "12s", "--every", "3s", "--fault-duration", "2s");
     assertThat(ran.out()).as(ran.err()).startsWith("VALID");
     assertThat(ran.status()).isZero();
     assertThat(ran.err()).contains("seed: '0x");
@@ -74,7 +76,7 @@ class RunIT {
         "--rate=50",
         "--seed=1",
         "--every=3s",
-        "--for=2s");
+        "--fault-duration=2s");
     Path plan = RunDirectory.open(directory.resolve("latest")).planJson().toRealPath();
 
     Ran repeated =
@@ -102,7 +104,7 @@ class RunIT {
             "--faults", "partition:isolate-leader",
             "--duration", "12s",
             "--every", "3s",
-            "--for", "2s",
+            "--fault-duration", "2s",
             "--seed", "42");
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(1);
     assertThat(ran.out())
@@ -116,7 +118,7 @@ class RunIT {
   void aHarnessThatIsKilledLeavesNoProcessAndAHistoryThatCanBeJudged() throws Exception {
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
     words.addAll(List.of("run", "--nodes=3", "--duration=10m", "--faults=pause", "--every=3s"));
-    words.addAll(List.of("--for=2s", "--progress=none", "--out=" + directory));
+    words.addAll(List.of("--fault-duration=2s", "--progress=none", "--out=" + directory));
     Process harness =
         new ProcessBuilder(words)
             .redirectErrorStream(true)

@@ -41,7 +41,7 @@ class ShrinkCommandTest {
             "--out=" + directory);
     assertThat(found.status()).as(found.out()).isEqualTo(1);
 
-    Ran shrunk = run("shrink", "latest", "--for", "2m", "--out", directory.toString());
+    Ran shrunk = run("shrink", "latest", "--time-limit", "2m", "--out", directory.toString());
     assertThat(shrunk.status()).as(shrunk.err()).isEqualTo(1);
     RunDirectory small = RunDirectory.open(directory.resolve("latest"));
     String plan = Files.readString(small.planJson());

@@ -72,7 +72,8 @@ class SimulatedGalleryIT {
   void theOldestSupportedReleasesRecoverFromKills(String systemAndOptions) throws Exception {
     List<String> words = new ArrayList<>(List.of("run", "--cluster=simulated", "--system"));
     words.addAll(List.of(systemAndOptions.split(" ", -1)));
-    words.addAll(List.of("--faults=kill:one", "--every=5s", "--for=1s", "--duration=7s"));
+    words.addAll(
+        List.of("--faults=kill:one", "--every=5s", "--fault-duration=1s", "--duration=7s"));
     words.addAll(List.of("--rate=10", "--concurrency=3", "--keys=1", "--seed=7"));
     words.addAll(List.of("--without=power-loss,stall,delay,loss,race", "--out=" + directory));
     var ended = HarnessProcess.toItsEnd(words);
@@ -177,9 +178,10 @@ class SimulatedGalleryIT {
     assumeTrue(Files.exists(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
     List<String> words = new ArrayList<>();
     words.addAll(List.of("run", "--system=postgresql-standby", "--cluster=simulated"));
-    words.addAll(List.of("--faults=kill,pause,partition", "--every=2s", "--for=1s"));
+    words.addAll(List.of("--faults=kill,pause,partition", "--every=2s", "--fault-duration=1s"));
     words.addAll(List.of("--duration=10s", "--election=500ms", "--ops-per-key=10", "--keys=4"));
-    words.addAll(List.of("--with=absence", "--seed=0xf82dd64f5c4587cf", "--out=" + directory));
+    words.addAll(
+        List.of("--with=thread-stalls", "--seed=0xf82dd64f5c4587cf", "--out=" + directory));
     assertThat(HarnessProcess.toItsEnd(words).screen())
         .contains("recovery ")
         .doesNotContain("Node crashed");
@@ -219,7 +221,7 @@ class SimulatedGalleryIT {
   void aHuntFindsAThreadingBugAndReportsThatItIsNoRegression() throws Exception {
     List<String> words = new ArrayList<>(List.of("hunt", "--system=raft-server", "--runs=3"));
     words.addAll(List.of("--until-found", "--duration=2s", "--seed=1", "--out=" + directory));
-    words.addAll(List.of("--deviation=share-writes", "--beside=raft-server"));
+    words.addAll(List.of("--deviation=share-writes", "--baseline=raft-server"));
     assertThat(run(words.toArray(String[]::new)).status()).isEqualTo(1);
     String old = "not a regression: raft-server has the same violation with this seed";
     Path found = RunDirectory.resolvePointer(directory.resolve("latest"));
@@ -359,7 +361,8 @@ class SimulatedGalleryIT {
   private ProcessBuilder simulation(Path runs, String system, String faults, String duration) {
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
     words.addAll(List.of("run", "--cluster=simulated", "--system=" + system, "--faults=" + faults));
-    words.addAll(List.of("--duration=" + duration, "--every=3s", "--for=1s", "--seed=7"));
+    words.addAll(
+        List.of("--duration=" + duration, "--every=3s", "--fault-duration=1s", "--seed=7"));
     words.addAll(List.of("--progress=none", "--out=" + runs));
     return new ProcessBuilder(words)
         .redirectErrorStream(true)

@@ -3,12 +3,10 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.ReferencePage.code;
 import static dev.faultline.harness.cli.ReferencePage.markdown;
 
-import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.simulation.SimulatorFault;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Generates docs/reference/simulator-faults.md. */
 final class SimulatorFaultsPage {
@@ -44,15 +42,6 @@ final class SimulatorFaultsPage {
     page.text(
         "These require `--with`. A hunt enables them in [some of its runs](hunt-strategy.md).");
     page.definitions(described(true));
-    page.heading(2, "Former names");
-    page.text("These names are still accepted, and stored results use them.");
-    page.table(
-        List.of("Former name", "Current name"),
-        Stream.of(SimulatorFault.values())
-            .filter(fault -> !fault.label().equals(StoredNames.storedFaults(fault.label())))
-            .map(fault ->
-                List.of(code(StoredNames.storedFaults(fault.label())), code(fault.label())))
-            .toList());
     return page;
   }
 

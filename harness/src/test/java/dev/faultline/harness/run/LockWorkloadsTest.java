@@ -37,7 +37,7 @@ class LockWorkloadsTest {
   })
   void holdAsLongAsNobodySleepsOrTokensAreShown(String workload, String locking, String sleepers)
       throws Exception {
-    assertThat(hunt(workload, Map.of("locking", locking, "sleepers", sleepers), 4))
+    assertThat(hunt(workload, Map.of("locking", locking, "stalled-holders", sleepers), 4))
         .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
@@ -98,7 +98,8 @@ class LockWorkloadsTest {
   @Test
   void aServerThatGivesLocksToThoseWhoseLeaseHasEndedIsFound() throws Exception {
     HuntedRun last =
-        hunt("lock", Map.of("sleepers", "0", "deviation", "lock-without-lease"), 60).getLast();
+        hunt("lock", Map.of("stalled-holders", "0", "deviation", "lock-without-lease"), 60)
+            .getLast();
 
     assertThat(last.checker()).as(last.summary()).isEqualTo(LockChecker.NAME);
   }
@@ -106,7 +107,7 @@ class LockWorkloadsTest {
   @Test
   @Tag("nightly")
   void doNotHoldForThoseWhoSleepAndGoOn() throws Exception {
-    HuntedRun last = hunt("lock", Map.of("sleepers", "20"), 10).getLast();
+    HuntedRun last = hunt("lock", Map.of("stalled-holders", "20"), 10).getLast();
 
     assertThat(last.kind()).isEqualTo("locks: two-holders");
     CheckResult unasked = new AutomaticChecker().check(last.run().history(), Budget.standard());

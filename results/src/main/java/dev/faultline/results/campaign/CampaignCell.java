@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.compat.StoredNames;
+import dev.faultline.results.migration.EarlierOptions;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.RunContext;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * One run of a campaign: a configuration in its matrix, with one seed. Immutable.
@@ -33,7 +35,7 @@ public record CampaignCell(
     @JsonProperty(value = StoredNames.CONFIGURATION, required = true) String configuration,
     int repetition,
     String seed,
-    Map<String, String> options,
+    @JsonDeserialize(converter = EarlierOptions.class) Map<String, String> options,
     String system,
     @Nullable String deviation,
     String cluster,

@@ -1,8 +1,10 @@
 package dev.faultline.results.series;
 
+import dev.faultline.results.migration.EarlierOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * Describes a run so that a later night can repeat it with its own build.
@@ -13,7 +15,10 @@ import java.util.TreeMap;
  * @param variation the number of its variation, as {@code confirm} makes them; 0 for none
  */
 public record Reproducer(
-    String configuration, Map<String, String> options, Conditions leftOut, int variation) {
+    String configuration,
+    @JsonDeserialize(converter = EarlierOptions.class) Map<String, String> options,
+    Conditions leftOut,
+    int variation) {
   private static final List<String> NIGHTLY_OPTIONS =
       List.of(
           "seed",
@@ -33,9 +38,10 @@ public record Reproducer(
 
   /** Identifies what is tested, apart from the seed, the build and the places of its files. */
   public static String configurationKey(String name, String system, Map<String, String> options) {
-    Map<String, String> lasting = new TreeMap<>(options);
+    Map<String, String> lasting = new TreeMap<>(EarlierOptions.original(options));
     lasting.keySet().removeAll(NIGHTLY_OPTIONS);
-    return name + Identity.identifier(system, lasting.toString()).substring(1);
+    return EarlierOptions.originalConfiguration(name)
+        + Identity.identifier(system, lasting.toString()).substring(1);
   }
 
   public Reproducer without(Conditions kinds) {

@@ -54,7 +54,7 @@ public final class ExclusiveResourceWorkload {
 
   public static final Option<Optional<Integer>> STALL_PERCENT =
       new Option<>(
-          "sleepers",
+          "stalled-holders",
           "N",
           "",
           "Percentage of lock holders that stall until their lease has expired and then continue, as after a long GC pause. Default: 0 for lock, and 20 for fenced-lock.",

@@ -46,7 +46,7 @@ record WatchWorkloadTemplate(
   /** Whether watchers request progress notifications. */
   static final Option<Boolean> PROGRESS_REQUESTS =
       new Option<>(
-          "bookmarks",
+          "progress-requests",
           "yes|no",
           "yes",
           "Whether watchers request progress notifications, which confirm that all events up to a revision were delivered.",

@@ -134,9 +134,6 @@ final class CheckCommand extends FaultlineCommand {
           "Also print the order that explains a valid history: a linearization of each key, or the commit order of transactions.")
   boolean showsOrder;
 
-  @Option(names = "--within-key", hidden = true, description = "Ignored.")
-  boolean withinKey;
-
   @Option(names = "--json", description = "Print one JSON object per file.")
   boolean json;
 
@@ -149,9 +146,6 @@ final class CheckCommand extends FaultlineCommand {
   public Integer call() {
     if (!plugins.isEmpty() || files.stream().anyMatch(Files::isDirectory)) {
       HarnessLogging.configure(); // Only plugins and the workloads of runs can log.
-    }
-    if (withinKey) {
-      new RunOutput(err()).note("--within-key is ignored: each key is checked by one thread");
     }
     if (export != null) {
       try {

@@ -528,7 +528,7 @@ final class HuntCommand extends FaultlineCommand {
 
   private HuntFile newHunt() throws IOException {
     var options = scenarioOptions();
-    options.replaceAll(ScenarioKey::storedText);
+
     GivenOptions given = ScenarioOptions.load(options, file);
     boolean seeded = given.text(Scenario.SEED).isPresent();
     Shard selectedShard = shard.parseSelectedShard(this);

@@ -27,7 +27,6 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.series.FollowUps;
 import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
 import dev.faultline.results.ExitCode;
@@ -350,7 +349,7 @@ record HuntReport(
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
       options.putIfAbsent(SimulatorFaultOptions.DISK_MODEL, DiskModel.ALL.label());
-      options.putIfAbsent(SimulatorFaultOptions.EMULATION, Emulation.LATEST.label());
+
       Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(options));
       if (scenario.workload().equals(RulesWorkload.NAME)) {
         options.put(LoadSettings.UNIQUE_FROM, Integer.toString(scenario.load().firstUnique()));

@@ -215,7 +215,7 @@ public final class Main {
     return configure(commandLine);
   }
 
-  /** Adds help, aliases and error handling to a command line that has its subcommands. */
+  /** Adds help and error handling to a command line that has its subcommands. */
   private static CommandLine configure(CommandLine commandLine) {
     CommandSpec root = commandLine.getCommandSpec();
     root.versionProvider(
@@ -223,12 +223,10 @@ public final class Main {
 
     root.subcommands()
         .values()
-        .forEach(sub -> {
-          OptionAliases.addTo(sub.getCommandSpec());
-          sub.getCommandSpec()
-              .mixinStandardHelpOptions(true)
-              .versionProvider(root.versionProvider());
-        });
+        .forEach(sub ->
+            sub.getCommandSpec()
+                .mixinStandardHelpOptions(true)
+                .versionProvider(root.versionProvider()));
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     CommandHelp.install(commandLine);
     commandLine.setParameterExceptionHandler((error, unused) -> reportError(error));

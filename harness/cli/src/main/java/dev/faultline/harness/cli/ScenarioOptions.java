@@ -165,8 +165,8 @@ final class ScenarioOptions {
     SequencedMap<ScenarioKey<?>, String> given = new LinkedHashMap<>();
     for (OptionSpec option : parsed.commandSpec().options()) {
       if (option.userObject() instanceof ScenarioKey<?> key && parsed.hasMatchedOption(option)) {
-        // picocli does not notice a repetition within a group, or by an alias.
-        if (option.stringValues().size() > 1 || given.containsKey(key)) {
+        // picocli does not notice a repetition within a group.
+        if (option.stringValues().size() > 1) {
           throw new ParameterException(
               command.commandLine(),
               "option '--%s' (%s) should be specified only once"

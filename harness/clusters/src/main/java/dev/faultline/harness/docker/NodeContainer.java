@@ -14,7 +14,6 @@ import dev.faultline.harness.compose.HealthRecheck;
 import dev.faultline.harness.compose.RestartBackoff;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.disk.NodeDisk;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.Corruption;
@@ -92,8 +91,7 @@ final class NodeContainer implements ClusterNode {
         new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
     this.installedVersion = originalVersion;
     this.log = log;
-    this.backoff =
-        new RestartBackoff(originalVersion.service().restart(), Emulation.LATEST, System::nanoTime);
+    this.backoff = new RestartBackoff(originalVersion.service().restart(), System::nanoTime);
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
     this.factory = new ContainerFactory(infrastructure, node, certificates, output, disk);

@@ -85,7 +85,6 @@ final class MovedFaults {
     return switch (scenario.simulatorFaults().diskModel()) {
       case ALL, BTRFS -> List.of(CrashState.OLD_NAMES, CrashState.BTRFS_NAMES);
       case EXT4, XFS -> List.of(CrashState.OLD_NAMES);
-      case V1 -> List.of();
     };
   }
 

@@ -2,8 +2,8 @@ package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.PlanJson;
@@ -60,13 +60,11 @@ record UnminimizedRun(
     }
     Path file = run.path().resolve(FILE);
     UnminimizedRun stored = JsonFiles.read(file, UnminimizedRun.class, VERSION);
-    Map<ScenarioKey<?>, String> changed = new LinkedHashMap<>();
-    stored.options.forEach((name, text) -> changed.put(Scenario.keyNamed(name), text));
     return Optional.of(
         new Candidate(
             options
                 .withoutAll(key -> stored.addedOptions.contains(key.word()))
-                .overlaidWith(GivenOptions.ofOptions(changed)),
+                .overlaidWith(GivenOptions.ofOptions(new StoredOptions().convert(stored.options))),
             new PlanJson().read(stored.plan, file.toString())));
   }
 

@@ -240,7 +240,6 @@ final class SimulatedEnvironment implements RunEnvironment {
                     request.simulates(SimulatorFeature.WRITE_TRACKING),
                     scenario.simulatorFaults().crashRules(),
                     scenario.simulatorFaults().brokenSync()),
-                scenario.simulatorFaults().emulation(),
                 request.certificates()));
     cluster = Optional.of(created);
     if (dataRetainer != null) {

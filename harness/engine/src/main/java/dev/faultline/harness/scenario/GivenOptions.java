@@ -8,6 +8,7 @@ import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.scenario.GivenOptions.RawValue;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.migration.EarlierOptions;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,23 +150,34 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
    * replaced.
    *
    * @throws IOException if the file cannot be read
-   * @throws UserError if it is not a valid scenario
+   * @throws UserError if it is not a valid scenario, or only an earlier release can simulate it
    */
   public static GivenOptions read(Path file) throws IOException {
+    GivenOptions given = parse(file);
+    StoredScenario.requireCurrentSimulation(given, file);
+    return StoredScenario.relocate(given, file);
+  }
+
+  /** Like {@link #read}, for the scenario of a run that is not going to be repeated. */
+  public static GivenOptions readForAnalysis(Path file) throws IOException {
+    return StoredScenario.relocate(parse(file), file);
+  }
+
+  private static GivenOptions parse(Path file) throws IOException {
     GivenOptions given = of(YamlNode.read(file), "a scenario", file);
     if (given.options.isEmpty()) {
       throw new UserError(
           file.toString(),
           "the scenario file is empty; add keys to it, or omit -f to use the defaults");
     }
-    return StoredScenario.relocate(given, file);
+    return given;
   }
 
   private static GivenOptions of(YamlNode content, String contentNameForErrors, Path file) {
     Map<ScenarioKey<?>, RawValue> options = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Entry> entry :
         content.mapping(contentNameForErrors, List.of()).entries().entrySet()) {
-      ScenarioKey<?> key = Scenario.keyNamed(entry.getKey());
+      ScenarioKey<?> key = Scenario.keyNamed(EarlierOptions.currentKey(entry.getKey()));
       YamlNode value = entry.getValue().value();
       String position = Scenario.isPluginKey(key) ? entry.getValue().location() : value.location();
       if (options.put(
@@ -258,7 +270,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
         throw new UserError(
             each.location(), "'" + key.word() + "' must be a value or a list of values");
       }
-      parts.add(text);
+      parts.add(EarlierOptions.currentValue(key.word(), text));
     }
     return List.copyOf(parts);
   }
@@ -287,7 +299,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     return key.read(this);
   }
 
-  /** Returns each option as command lines and stored results spell it. */
+  /** Returns each option as text. */
   public SequencedMap<ScenarioKey<?>, String> texts() {
     return new LinkedHashMap<>(Maps.transformValues(options, RawValue::text));
   }

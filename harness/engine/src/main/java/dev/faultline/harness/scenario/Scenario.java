@@ -4,7 +4,6 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.RoleLayout;
@@ -151,8 +150,7 @@ public record Scenario(
   }
 
   public static Optional<ScenarioKey<?>> key(String name) {
-    return NearestName.matchNormalized(StoredNames.documentedKey(name), KEYS_BY_NAME.keySet())
-        .map(KEYS_BY_NAME::get);
+    return NearestName.matchNormalized(name, KEYS_BY_NAME.keySet()).map(KEYS_BY_NAME::get);
   }
 
   /**
@@ -336,9 +334,7 @@ public record Scenario(
 
   /** Returns the value of an option of a built-in or plugin workload. */
   <T> T option(Option<T> option) {
-    return Workloads.have(option)
-        ? value(StoredNames.documentedKey(option.name()))
-        : pluginOption(ScenarioKey.of(option));
+    return Workloads.have(option) ? value(option.name()) : pluginOption(ScenarioKey.of(option));
   }
 
   private <T> T pluginOption(ScenarioKey<T> key) {
@@ -468,7 +464,6 @@ public record Scenario(
         get(SimulatorFaultOptions.BRANCH),
         get(SimulatorFaultOptions.ALWAYS),
         get(SimulatorFaultOptions.DISK_MODEL),
-        get(SimulatorFaultOptions.EMULATION),
         get(SimulatorFaultOptions.BREAK_SYNC));
   }
 
@@ -489,7 +484,7 @@ public record Scenario(
 
   /** Returns this scenario as YAML that {@link GivenOptions#read} accepts. */
   public String toYaml() {
-    return joinWithPluginOptionLines(KEYS.stream().map(this::storedYamlLine));
+    return joinWithPluginOptionLines(KEYS.stream().map(this::yamlLine));
   }
 
   /** Returns the command-line text of every key, even if it is empty, to override all defaults. */
@@ -511,7 +506,7 @@ public record Scenario(
             KEYS.stream()
                 .filter(key -> key.unused().apply(this).isEmpty())
                 .filter(key -> !workloadKeys.contains(key) || known.contains(key.word()))
-                .map(this::displayYamlLine))
+                .map(this::yamlLine))
         .lines();
   }
 
@@ -524,11 +519,7 @@ public record Scenario(
     return Stream.concat(lines, pluginLines).collect(Collectors.joining());
   }
 
-  <T> String storedYamlLine(ScenarioKey<T> key) {
-    return key.storedLine(get(key));
-  }
-
-  private <T> String displayYamlLine(ScenarioKey<T> key) {
+  <T> String yamlLine(ScenarioKey<T> key) {
     return key.line(get(key));
   }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -28,7 +27,7 @@ import java.util.stream.Collectors;
  * @param <T> the type of its parsed value
  */
 public record ScenarioKey<T>(
-    String word,
+    @JsonKey String word,
     String placeholder,
     String defaultText,
     String description,
@@ -81,7 +80,7 @@ public record ScenarioKey<T>(
 
   static <T> ScenarioKey<T> of(Option<T> option) {
     return new ScenarioKey<>(
-        StoredNames.documentedKey(option.name()),
+        option.name(),
         option.argument(),
         option.standard(),
         option.description(),
@@ -196,31 +195,9 @@ public record ScenarioKey<T>(
     return placeholder.equals(FLAG_PLACEHOLDER);
   }
 
-  /**
-   * Returns the name of this key in stored results. It differs from {@link #word} if the key was
-   * renamed, and is then accepted as an alias.
-   */
-  @JsonKey
-  public String storedName() {
-    return StoredNames.storedKey(word);
-  }
-
-  /** Returns a value of this key as stored results spell it. */
-  public String storedText(String text) {
-    return listsSimulatorFaults() ? StoredNames.storedFaults(text) : text;
-  }
-
-  /** Returns the command-line arguments that set this key to {@code text}, without any alias. */
+  /** Returns the command-line arguments that set this key to {@code text}. */
   public List<String> arguments(String text) {
-    return List.of(
-        "--" + word,
-        listsSimulatorFaults()
-            ? StoredNames.documentedFaults(text)
-            : SecretReferences.conceal(this, text));
-  }
-
-  private boolean listsSimulatorFaults() {
-    return equals(SimulatorFaultOptions.WITH) || equals(SimulatorFaultOptions.WITHOUT);
+    return List.of("--" + word, SecretReferences.conceal(this, text));
   }
 
   /** Returns whether {@code all} gives this key a value other than false or an empty one. */
@@ -240,13 +217,12 @@ public record ScenarioKey<T>(
       return time.toMinutes() + "m";
     }
     String yaml = writer.apply(value);
-    return storedText(
-        yaml.startsWith("[")
-            ? Splitter.on(", ")
-                .splitToStream(yaml.substring(1, yaml.length() - 1))
-                .map(ScenarioKey::unquoted)
-                .collect(Collectors.joining(","))
-            : unquoted(yaml));
+    return yaml.startsWith("[")
+        ? Splitter.on(", ")
+            .splitToStream(yaml.substring(1, yaml.length() - 1))
+            .map(ScenarioKey::unquoted)
+            .collect(Collectors.joining(","))
+        : unquoted(yaml);
   }
 
   private static String unquoted(String yaml) {
@@ -274,12 +250,6 @@ public record ScenarioKey<T>(
   String line(T value) {
     String text = writer.apply(value);
     return text.isEmpty() ? "" : word + ": " + text + "\n";
-  }
-
-  /** Like {@link #line}, with the names that stored results use. */
-  String storedLine(T value) {
-    String text = writer.apply(value);
-    return text.isEmpty() ? "" : storedName() + ": " + storedText(text) + "\n";
   }
 
   /** Compares keys by name only. */

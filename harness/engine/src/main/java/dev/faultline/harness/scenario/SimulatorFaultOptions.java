@@ -1,7 +1,6 @@
 package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.crash.CrashRules;
 import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.simulation.Branch;
@@ -21,7 +20,6 @@ public record SimulatorFaultOptions(
     List<Branch> branches,
     List<SimulatorFeature> forcedFeatures,
     DiskModel diskModel,
-    Emulation emulation,
     Optional<BrokenSync> brokenSync) {
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
@@ -33,7 +31,7 @@ public record SimulatorFaultOptions(
               + ". See 'list simulator-faults'.",
           text ->
               ScenarioKey.parseChoice(
-                  StoredNames.documentedFaults(text),
+                  text,
                   SimulatorFault.OPT_IN.toArray(SimulatorFault[]::new),
                   SimulatorFault::label),
           SimulatorFault::label);
@@ -43,11 +41,7 @@ public record SimulatorFaultOptions(
           "without",
           "FAULTS",
           "Disable simulator faults, such as power-loss. See 'list simulator-faults'.",
-          text ->
-              ScenarioKey.parseChoice(
-                  StoredNames.documentedFaults(text),
-                  SimulatorFault.values(),
-                  SimulatorFault::label),
+          text -> ScenarioKey.parseChoice(text, SimulatorFault.values(), SimulatorFault::label),
           SimulatorFault::label);
 
   public static final ScenarioKey<List<Branch>> BRANCH =
@@ -85,21 +79,10 @@ public record SimulatorFaultOptions(
               "disk-model",
               "NAME",
               DiskModel.ALL.label(),
-              "File system whose power losses are simulated: ext4, xfs, btrfs or all. Runs that earlier releases stored use v1.",
+              "File system whose power losses are simulated: ext4, xfs, btrfs or all. ",
               (given, unused) ->
                   ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
               model -> model == DiskModel.ALL ? "" : model.label())
-          .unusedWhen(SimulatorFaultOptions::unusedReason);
-
-  public static final ScenarioKey<Emulation> EMULATION =
-      new ScenarioKey<Emulation>(
-              "emulation",
-              "VERSION",
-              Emulation.LATEST.label(),
-              "Version of the simulation. Runs that earlier releases stored use v1 or v2.",
-              (given, unused) ->
-                  ScenarioKey.parseChoice(given.text(), Emulation.values(), Emulation::label),
-              version -> version == Emulation.LATEST ? "" : version.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   public static final ScenarioKey<Optional<BrokenSync>> BREAK_SYNC =
@@ -113,26 +96,20 @@ public record SimulatorFaultOptions(
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, EMULATION, BREAK_SYNC);
+      List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, BREAK_SYNC);
 
-  /**
-   * The keys that every stored simulation has. One that an earlier release stored without them used
-   * {@link #FIRST_MODEL}.
-   */
-  public static final List<ScenarioKey<?>> MODEL_KEYS = List.of(DISK_MODEL, EMULATION);
-
-  public static final String FIRST_MODEL = "v1";
+  public Emulation emulation() {
+    return Emulation.LATEST;
+  }
 
   /** Returns new rules for the power losses of one run. */
   public CrashRules crashRules() {
     return new CrashRules(
         diskModel,
-        (diskModel != DiskModel.V1 || enabled.contains(SimulatorFault.WRITE_REORDERING))
-            && !disabled.contains(SimulatorFault.WRITE_REORDERING),
+        !disabled.contains(SimulatorFault.WRITE_REORDERING),
         enabled.contains(SimulatorFault.LOST_RENAMES)
             && !disabled.contains(SimulatorFault.LOST_RENAMES),
-        emulation.isAtLeast(Emulation.V3) && !disabled.contains(SimulatorFault.UNSYNCED_STARTUP),
-        !emulation.isAtLeast(Emulation.V3));
+        !disabled.contains(SimulatorFault.UNSYNCED_STARTUP));
   }
 
   private static Optional<String> unusedReason(Scenario scenario) {

@@ -5,6 +5,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.image.ArchiveReference;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.migration.EarlierOptions;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,38 +40,61 @@ public final class StoredScenario {
   /** Stores {@code scenario} in {@code run}, with the origin that its paths refer to. */
   public static void write(Scenario scenario, RunDirectory run) throws IOException {
     StringBuilder yaml = new StringBuilder(scenario.toYaml());
-    for (ScenarioKey<?> key :
-        GivenOptions.NONE.withDefaultsOf(scenario.system()).options().keySet()) {
-      if (!Scenario.isPluginKey(key) && scenario.storedYamlLine(key).isEmpty()) {
-        yaml.append(key.storedName())
-            .append(": ''\n"); // Otherwise the system's default would apply again.
-      }
+    Map<ScenarioKey<?>, String> defaults = new LinkedHashMap<>();
+    // Without an empty value, the system's default would apply again.
+    GivenOptions.NONE
+        .withDefaultsOf(scenario.system())
+        .options()
+        .keySet()
+        .forEach(key -> defaults.put(key, "''"));
+    if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
+      defaults.put(
+          SimulatorFaultOptions.DISK_MODEL, SimulatorFaultOptions.DISK_MODEL.defaultText());
     }
-    for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
-      if (scenario.cluster().kind() == ClusterKind.SIMULATED
-          && scenario.storedYamlLine(key).isEmpty()) {
-        yaml.append(key.word() + ": " + GivenOptions.NONE.valueOrDefault(key).text() + "\n");
+    defaults.forEach((key, text) -> {
+      if (!Scenario.isPluginKey(key) && scenario.yamlLine(key).isEmpty()) {
+        yaml.append(key.word() + ": " + text + "\n");
       }
-    }
+    });
     if (scenario.workload().equals(RulesWorkload.NAME)
-        && scenario.storedYamlLine(LoadSettings.UNIQUE_FROM).isEmpty()) {
+        && scenario.yamlLine(LoadSettings.UNIQUE_FROM).isEmpty()) {
       yaml.append(LoadSettings.UNIQUE_FROM.word() + ": " + scenario.load().firstUnique() + "\n");
     }
     Files.writeString(run.scenarioYaml(), yaml);
     RunOrigin.write(run, scenario.faults().plan());
   }
 
-  /**
-   * Returns {@code options} with present paths and the run's models if {@code file} is a run's
-   * scenario, and otherwise unchanged.
-   */
-  static GivenOptions relocate(GivenOptions options, Path file) throws IOException {
+  private static boolean isOfRun(Path file) {
     RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
-    if (!run.scenarioYaml().equals(file.toAbsolutePath())
-        || !Files.exists(run.planJson())
-        || !(Files.exists(run.originJson()) || Files.exists(run.historyNdjson()))) {
+    return run.scenarioYaml().equals(file.toAbsolutePath())
+        && Files.exists(run.planJson())
+        && (Files.exists(run.originJson()) || Files.exists(run.historyNdjson()));
+  }
+
+  /** Throws a {@link UserError} if {@code file} needs the simulation of an earlier release. */
+  static void requireCurrentSimulation(GivenOptions options, Path file) {
+    Map<String, String> byName = new LinkedHashMap<>();
+    options.texts().forEach((key, text) -> byName.put(key.word(), text));
+    if (EarlierOptions.needEarlierSimulation(
+        byName, isOfRun(file) && ClusterSettings.CLUSTER.read(options) == ClusterKind.SIMULATED)) {
+      throw new UserError(
+          file.toString(),
+          "the simulation has changed since this run; the release at commit %s can replay it. For a new run with these options, pass a copy of this file without 'emulation' and 'disk-model' to 'run -f'"
+              .formatted(EarlierOptions.REPLAYING_RELEASE));
+    }
+  }
+
+  /**
+   * Returns the options of {@code file} that still exist, with present paths if it is a run's
+   * scenario.
+   */
+  static GivenOptions relocate(GivenOptions given, Path file) throws IOException {
+    GivenOptions options =
+        given.withoutAll(key -> EarlierOptions.isRemoved(key.word(), given.text(key).orElse("")));
+    if (!isOfRun(file)) {
       return options;
     }
+    RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
     MovedFiles files = new MovedFiles(run);
     UnaryOperator<String> find = path -> files.find(Path.of(path)).map(Path::toString).orElse(path);
     UnaryOperator<String> findInProject =
@@ -98,12 +122,6 @@ public final class StoredScenario {
               text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
     }
     if (cluster == ClusterKind.SIMULATED) {
-      for (ScenarioKey<?> key : SimulatorFaultOptions.MODEL_KEYS) {
-        values.putIfAbsent(
-            key,
-            new GivenOptions.RawValue(
-                List.of(SimulatorFaultOptions.FIRST_MODEL), file + ":1", run.path()));
-      }
       UnaryOperator<Path> findArchive =
           archive -> isInWorkingDirectory(archive) ? archive : files.find(archive).orElse(archive);
       rewriteValuesOfKeys(

@@ -2,7 +2,6 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.scenario.GivenOptions.RawValue;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
@@ -129,7 +128,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
 
   public static Set<String> workloadOptionNames(Scenario scenario) {
     return ofPlugins(scenario.cluster().plugins()).named(scenario.workload()).options().stream()
-        .map(option -> StoredNames.documentedKey(option.name()))
+        .map(Option::name)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 

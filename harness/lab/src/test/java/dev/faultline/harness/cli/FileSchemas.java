@@ -3,10 +3,8 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
@@ -117,9 +115,10 @@ final class FileSchemas {
   /** Makes unknown keys errors, except in a file with a plugin, which can define further keys. */
   private static ObjectNode rejectUnknownKeys(ObjectNode schema) {
     schema.putObject("if").putObject("not").putArray("required").add("plugin");
-    Set<String> names = new LinkedHashSet<>(schema.get("properties").propertyNames());
-    Scenario.keys().forEach(key -> names.add(key.storedName())); // The aliases of renamed keys.
-    names.forEach(schema.putObject("then").putObject("propertyNames").putArray("enum")::add);
+    schema
+        .get("properties")
+        .propertyNames()
+        .forEach(schema.putObject("then").putObject("propertyNames").putArray("enum")::add);
     return schema;
   }
 

@@ -203,7 +203,7 @@ class FileSchemasTest {
           system   | '{name: a, roles: {b: {program: c, setup: [d]}}}'        | true
           system   | '{name: a, roles: {b: {programme: c}}}'                  | false
           system   | '{name: a, roles: {b: {setup: [{run: d}]}}}'             | false
-          scenario | '{for: 2s}'                                              | true
+          scenario | '{fault-duration: 2s}'                                   | true
           scenario | '{nodes: {a: 1}}'                                        | false
           scenario | '{shoppers: 3}'                                          | false
           scenario | '{shoppers: 3, plugin: shop.jar}'                        | true

@@ -16,6 +16,7 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.CampaignCell;
+import dev.faultline.results.migration.EarlierOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +89,15 @@ public record CampaignFile(
      *
      * @param label the label for this value in the names of combinations
      */
-    record Choice(ScenarioKey<?> key, String label, GivenOptions options) {}
+    record Choice(ScenarioKey<?> key, String label, GivenOptions options) {
+      /**
+       * Returns the text from which seeds derive, which the renaming of an option must not change.
+       */
+      String seedLabel() {
+        return EarlierOptions.originalConfiguration(
+            EarlierOptions.originalValue(key.word(), label));
+      }
+    }
   }
 
   /** The maximum number of runs per combination. */
@@ -232,7 +241,7 @@ public record CampaignFile(
      * define them.
      */
     private static ScenarioKey<?> key(Map.Entry<String, YamlNode.Entry> entry, boolean hasPlugins) {
-      String name = entry.getKey();
+      String name = EarlierOptions.currentKey(entry.getKey());
       if (!hasPlugins && Scenario.key(name).isEmpty()) {
         Stream<String> known = Scenario.keys().stream().map(ScenarioKey::word);
         throw new UserError(
@@ -318,7 +327,7 @@ public record CampaignFile(
         GivenOptions given = optionsOf(key, value);
         String label = given.text(key).map(text -> toLabel(text.replace(",", "+"))).orElse("none");
         if (label.matches("\\d.*")) {
-          label = key.storedName() + "-" + label; // A bare number would be meaningless in a name.
+          label = key.word() + "-" + label; // A bare number would be meaningless in a name.
         }
         choices.add(new Choice(key, label, given));
       }

@@ -153,8 +153,7 @@ public final class CampaignPlan {
     plan.cells.sort(
         Comparator.comparingInt(CampaignCell::repetition)
             .thenComparing(cell -> plan.positions.getOrDefault(cell.configuration(), 0))
-            .thenComparing(
-                cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.storedName())));
+            .thenComparing(cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.word())));
     if (plan.cells.isEmpty() && plan.firstSkipError != null) {
       throw plan.firstSkipError;
     }
@@ -217,8 +216,7 @@ public final class CampaignPlan {
       given = given.overlaidWith(choice.options());
       labels.add(choice.label());
       if (!SYSTEM_KEYS.contains(choice.key())) {
-        // Seeds derive from this text, so an alias must not change it.
-        seedLabel.append(choice.key().storedText(choice.label())).append(' ');
+        seedLabel.append(choice.seedLabel()).append(' ');
       }
     }
     given = isBuiltIn ? given.withFaultsAsDefault() : given;
@@ -303,13 +301,12 @@ public final class CampaignPlan {
       }
       if (!possible.equals(scenario.faults().kinds())) {
         options.replace(
-            FaultSettings.FAULTS.storedName(),
+            FaultSettings.FAULTS.word(),
             possible.stream().map(FaultSpec::toString).collect(Collectors.joining(",")));
       }
       if (entry.hunt().isEmpty()) {
         ignoredOptions.add(all, setup.request());
-        IgnoredOptions.refusedKeys(all, setup.request())
-            .forEach(key -> options.remove(key.storedName()));
+        IgnoredOptions.refusedKeys(all, setup.request()).forEach(key -> options.remove(key.word()));
       } else if (hasDefaultFaults) {
         options.remove(FaultSettings.FAULTS.word());
       }
@@ -446,14 +443,14 @@ public final class CampaignPlan {
     });
   }
 
-  /** Returns the explicitly given options in their stored spelling, with absolute paths. */
+  /** Returns the explicitly given options with absolute paths. */
   private Map<String, String> options(
       GivenOptions given, Map<ScenarioKey<?>, String> overrides, Scenario scenario) {
     Map<String, String> options = new LinkedHashMap<>();
     for (ScenarioKey<?> key : scenario.allKeys()) {
       String override = overrides.get(key);
       (override == null ? given.text(key) : Optional.of(override))
-          .ifPresent(text -> options.put(key.storedName(), key.storedText(text)));
+          .ifPresent(text -> options.put(key.word(), text));
     }
     options.keySet().removeAll(List.of(Scenario.NAME.word(), Scenario.SEED.word()));
     if (scenario.system() instanceof SystemChoice.UserFile) {

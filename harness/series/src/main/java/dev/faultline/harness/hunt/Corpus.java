@@ -10,6 +10,7 @@ import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.harness.simulation.Branch;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +60,8 @@ public final class Corpus {
    */
   record CorpusEntry(
       @JsonProperty("run") long number,
-      @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
+      @JsonDeserialize(converter = StoredOptions.class)
+          SequencedMap<ScenarioKey<?>, String> options,
       long atMillis) {}
 
   private final SortedSet<String> reachedPairs;

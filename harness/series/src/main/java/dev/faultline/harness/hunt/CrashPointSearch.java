@@ -131,7 +131,6 @@ final class CrashPointSearch {
             && !disabled.contains(SimulatorFault.LOST_RENAMES);
     return point ->
         space.allowsCrashPoints()
-            && (point.state().isEmpty() || model != DiskModel.V1)
             && (!point.leaves(CrashState.BTRFS_NAMES)
                 || model == DiskModel.ALL
                 || model == DiskModel.BTRFS)

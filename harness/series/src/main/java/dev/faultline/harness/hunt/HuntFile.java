@@ -11,6 +11,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
@@ -55,7 +56,8 @@ public record HuntFile(
       int version,
       String seed,
       String scenario,
-      @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
+      @JsonDeserialize(converter = StoredOptions.class)
+          SequencedMap<ScenarioKey<?>, String> options,
       @JsonProperty(isRequired = OptBoolean.FALSE)
           @JsonSetter(nulls = Nulls.AS_EMPTY)
           @JsonInclude(JsonInclude.Include.NON_EMPTY)

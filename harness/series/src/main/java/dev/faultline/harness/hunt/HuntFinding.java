@@ -10,6 +10,7 @@ import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.FindingKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public record HuntFinding(
     @JsonProperty(HuntMembers.INVALID) boolean isViolation,
     String summary,
     @JsonProperty("run") long number,
-    @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
+    @JsonDeserialize(converter = StoredOptions.class) SequencedMap<ScenarioKey<?>, String> options,
     long events,
     long runs,
     @JsonProperty(value = HuntMembers.STORED_DIRECTORY, isRequired = OptBoolean.FALSE)

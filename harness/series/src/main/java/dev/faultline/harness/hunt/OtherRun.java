@@ -2,6 +2,7 @@ package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredOptions;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -17,7 +18,8 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 public record OtherRun(
     @JsonProperty("run") long number,
     String summary,
-    @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options) {
+    @JsonDeserialize(converter = StoredOptions.class)
+        SequencedMap<ScenarioKey<?>, String> options) {
 
   public OtherRun {
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));

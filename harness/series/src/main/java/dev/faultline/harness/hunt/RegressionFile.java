@@ -7,7 +7,9 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.OutputFile;
+import dev.faultline.results.migration.EarlierOptions;
 import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -57,8 +59,14 @@ public record RegressionFile(Path path) {
    * @param build the {@linkplain ProgramChecksums#id identifier} of the programs with which it
    *     failed; empty if none was recorded
    * @param system the name of the system of a file; empty if none was recorded
+   * @param hasEarlierSimulation whether the simulation has changed since, so that its seed gives
+   *     another run
    */
-  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build, String system) {}
+  record Entry(
+      SequencedMap<ScenarioKey<?>, String> options,
+      String build,
+      String system,
+      boolean hasEarlierSimulation) {}
 
   /**
    * Checks, before a hunt starts, that runs can be appended to the file.
@@ -96,44 +104,47 @@ public record RegressionFile(Path path) {
       if (!line.isEmpty() && !line.startsWith("#")) {
         Matcher system = SYSTEM_COMMENT.matcher(line);
         Matcher build = BUILD_ID_COMMENT.matcher(line);
+        Map<String, String> options = options(line, path + ":" + (i + 1));
         runs.add(
             new Entry(
-                options(line, path + ":" + (i + 1)),
+                new StoredOptions().convert(options),
                 build.find() ? build.group(1) : "",
-                system.find() ? system.group(1) : ""));
+                system.find() ? system.group(1) : "",
+                EarlierOptions.needEarlierSimulation(options, /* isRecordedRun= */ true)));
       }
     }
     return runs;
   }
 
-  /** Adds the models to a run that an earlier release has listed without them. */
-  static SequencedMap<ScenarioKey<?>, String> withModels(Map<ScenarioKey<?>, String> run) {
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
-    SimulatorFaultOptions.MODEL_KEYS.forEach(
-        key -> options.putIfAbsent(key, SimulatorFaultOptions.FIRST_MODEL));
+  private static Map<ScenarioKey<?>, String> withDiskModel(Map<ScenarioKey<?>, String> run) {
+    Map<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
+    options.putIfAbsent(
+        SimulatorFaultOptions.DISK_MODEL, SimulatorFaultOptions.DISK_MODEL.defaultText());
     return options;
   }
 
   /** Parses one listed command into its scenario options. */
-  private static SequencedMap<ScenarioKey<?>, String> options(String line, String errorLocation) {
+  private static Map<String, String> options(String line, String errorLocation) {
     if (!line.startsWith(COMMAND_PREFIX)) {
       throw new UserError(errorLocation, "each line must start with '" + COMMAND_PREFIX + "'");
     }
     List<String> arguments = splitArguments(line.substring(COMMAND_PREFIX.length()), errorLocation);
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+    Map<String, String> options = new LinkedHashMap<>();
     for (int i = 0; i < arguments.size(); i += 2) {
       String argument = arguments.get(i);
-      ScenarioKey<?> key = Scenario.keyNamed(argument.replaceFirst("^--", ""));
-      boolean isPluginOption = Scenario.key(key.word()).isEmpty();
+      String name = argument.replaceFirst("^--", "");
+      boolean isPluginOption =
+          Scenario.key(EarlierOptions.currentKey(name)).isEmpty()
+              && !EarlierOptions.isRemoved(name, "");
       if (!argument.startsWith("--") || (isPluginOption && !arguments.contains(PLUGIN_OPTION))) {
         throw new UserError(errorLocation, "unknown option " + argument);
       }
       if (i + 1 == arguments.size()) {
         throw new UserError(errorLocation, argument + " has no value");
       }
-      options.put(key, key.storedText(arguments.get(i + 1)));
+      options.put(name, arguments.get(i + 1));
     }
-    if (!options.containsKey(Scenario.SEED)) {
+    if (!options.containsKey(Scenario.SEED.word())) {
       throw new UserError(errorLocation, "--seed is missing, so the run cannot be reproduced");
     }
     return options;
@@ -164,7 +175,9 @@ public record RegressionFile(Path path) {
    */
   public void add(Map<ScenarioKey<?>, String> options, String build, String finding)
       throws IOException {
-    if (read().stream().map(RegressionFile::withModels).anyMatch(withModels(options)::equals)) {
+    if (read().stream()
+        .map(RegressionFile::withDiskModel)
+        .anyMatch(withDiskModel(options)::equals)) {
       return;
     }
     List<String> arguments = new ArrayList<>(List.of("run"));

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +34,9 @@ import java.util.SequencedMap;
 /**
  * Replays the runs of a regression file at the start of a hunt.
  *
- * <p>If the programs have changed since a run failed, its seed no longer reproduces it, and a pass
- * means little. Variations of the run are then tried too, as {@code confirm} does.
+ * <p>If the programs or the simulation have changed since a run failed, its seed no longer
+ * reproduces it, and a pass means little. Variations of the run are then tried too, as {@code
+ * confirm} does.
  */
 public final class RegressionReplay {
 
@@ -94,7 +96,9 @@ public final class RegressionReplay {
                 entry.options().get(ClusterSettings.ARGUMENTS));
         replay(
             GivenOptions.ofOptions(options.get()),
-            hasSameArguments ? Optional.of(entry.build()) : Optional.empty());
+            hasSameArguments && !entry.hasEarlierSimulation()
+                ? Optional.of(entry.build())
+                : Optional.empty());
       }
     }
     record.recordSkipped("regression run", failedRunCount > 0 ? 0 : applicable - replayedRunCount);
@@ -102,7 +106,7 @@ public final class RegressionReplay {
       return Optional.empty();
     }
     String variations =
-        "; %d had no violation with changed programs, so %s tried too"
+        "; %d had no violation after a change of the build, so %s tried too"
             .formatted(
                 passedWithChangedBuild,
                 NumberText.count(variationsTried, "variation")
@@ -160,7 +164,7 @@ public final class RegressionReplay {
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {
     Scenario recorded = Scenario.resolve(GivenOptions.ofOptions(run));
-    SequencedMap<ScenarioKey<?>, String> options = RegressionFile.withModels(run);
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
     if (recorded.workload().equals(RulesWorkload.NAME)) {
       options.putIfAbsent(LoadSettings.UNIQUE_FROM, "1"); // Earlier releases listed no value.
     }

@@ -2,6 +2,7 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.OutputFile;
 import dev.faultline.results.OutputKind;
 import java.io.BufferedReader;
@@ -25,6 +26,7 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -46,7 +48,8 @@ public final class RunIndex {
    */
   public record Line(
       long run,
-      LinkedHashMap<ScenarioKey<?>, String> options,
+      @JsonDeserialize(converter = StoredOptions.class)
+          SequencedMap<ScenarioKey<?>, String> options,
       @Nullable List<String> parts,
       @Nullable Long cost,
       @Nullable List<String> violations) {}

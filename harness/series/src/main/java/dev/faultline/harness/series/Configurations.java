@@ -45,14 +45,14 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     // A hunt appends its variants to the user's arguments, which belong to the build.
     String given = arguments(common);
     options.computeIfPresent(
-        ClusterSettings.ARGUMENTS.storedName(),
+        ClusterSettings.ARGUMENTS.word(),
         (unused, all) -> all.startsWith(given) ? all.substring(given.length()).strip() : all);
     return Reproducer.of(key, options);
   }
 
   static Map<String, String> byName(Map<ScenarioKey<?>, String> options) {
     Map<String, String> byName = new LinkedHashMap<>();
-    options.forEach((key, text) -> byName.put(key.storedName(), text));
+    options.forEach((key, text) -> byName.put(key.word(), text));
     return byName;
   }
 

@@ -162,7 +162,7 @@ public final class HuntNight {
   }
 
   private static Map<String, String> withoutArguments(Map<String, String> options) {
-    return Maps.filterKeys(options, name -> !name.equals(ClusterSettings.ARGUMENTS.storedName()));
+    return Maps.filterKeys(options, name -> !name.equals(ClusterSettings.ARGUMENTS.word()));
   }
 
   /** Returns the observations of all shards, and copies the runs that they refer to. */

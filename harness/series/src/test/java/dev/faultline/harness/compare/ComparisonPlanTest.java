@@ -95,7 +95,7 @@ class ComparisonPlanTest {
 
   @Test
   void holdersOfLocksSleepOnlyIfThatIsAskedFor() throws Exception {
-    ScenarioKey<?> sleepers = Scenario.key("sleepers").orElseThrow();
+    ScenarioKey<?> sleepers = Scenario.key("stalled-holders").orElseThrow();
     GivenOptions lock = GivenOptions.NONE.with(Scenario.key("workload").orElseThrow(), "lock");
 
     assertThat(plan(lock, "raft", "etcd").options().text(sleepers)).isEmpty();

@@ -354,12 +354,7 @@ class CrashPointSearchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "all, posix-names",
-    "ext4, btrfs-names|posix-names",
-    "btrfs, posix-names",
-    "v1, leaving"
-  })
+  @CsvSource({"all, posix-names", "ext4, btrfs-names|posix-names", "btrfs, posix-names"})
   void theDiskModelLimitsTheStates(String model, String excluded) {
     generateProgram(1);
     given = given.with(SimulatorFaultOptions.DISK_MODEL, model);

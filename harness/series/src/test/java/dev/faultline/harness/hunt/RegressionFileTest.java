@@ -51,8 +51,8 @@ class RegressionFileTest {
     file.add(options("2"), "", "lost");
     assertThat(file.entries())
         .containsExactly(
-            new RegressionFile.Entry(options("1"), "00c0ffee", ""),
-            new RegressionFile.Entry(options("2"), "", ""));
+            new RegressionFile.Entry(options("1"), "00c0ffee", "", true),
+            new RegressionFile.Entry(options("2"), "", "", true));
   }
 
   @Test

@@ -94,9 +94,13 @@ class ScenarioGeneratorTest {
         .contains("arguments --max-batch-bytes 1", "arguments --max-inflight 1", "nodes 5")
         .contains(
             "workload append", "workload watch", "workload lock", "duration 5m", "timeout 10s")
-        .contains("workload requests", "with silence", "with blackout", "with operators")
-        .contains("with coups")
-        .contains("without flicker,outage,decay");
+        .contains(
+            "workload requests",
+            "with idle-clients",
+            "with crash-after-write",
+            "with concurrent-reconfiguration")
+        .contains("with leader-churn")
+        .contains("without power-loss,disk-errors,bit-rot");
   }
 
   @Test
@@ -171,10 +175,13 @@ class ScenarioGeneratorTest {
 
   @Test
   void concurrentReconfigurationIsChosenWhereItIsPossible() throws Exception {
-    assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "operators"))
+    assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "concurrent-reconfiguration"))
         .isBetween(DRAWS / 6, DRAWS / 3);
     assertThat(
-            runs(Map.of(ClusterSettings.SYSTEM, "paxos"), SimulatorFaultOptions.WITH, "operators"))
+            runs(
+                Map.of(ClusterSettings.SYSTEM, "paxos"),
+                SimulatorFaultOptions.WITH,
+                "concurrent-reconfiguration"))
         .isZero();
   }
 
@@ -255,7 +262,8 @@ class ScenarioGeneratorTest {
   void lockHoldersNeverStall() throws Exception {
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("workload"), "lock")));
-    assertThat(generator.generate(new Seed(1)).texts()).containsEntry(option("sleepers"), "0");
+    assertThat(generator.generate(new Seed(1)).texts())
+        .containsEntry(option("stalled-holders"), "0");
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.machine.RunCertificates;
 import java.nio.file.Path;
@@ -35,7 +34,6 @@ public record SimulationContext(
     Path logDirectory,
     List<Path> inputDirectories,
     DiskSettings disks,
-    Emulation emulation,
     Optional<RunCertificates> certificates) {
 
   /**

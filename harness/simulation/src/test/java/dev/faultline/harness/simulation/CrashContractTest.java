@@ -74,7 +74,7 @@ class CrashContractTest {
           new CrashModel(
               data,
               new CrashRules(
-                  DiskModel.V1, /* reordersWrites= */ false, /* losesSyncedRenames= */ false),
+                  DiskModel.XFS, /* reordersWrites= */ false, /* losesSyncedRenames= */ false),
               DataFile::new));
     }
     MemoryDirectory directory = new MemoryDirectory("n1");

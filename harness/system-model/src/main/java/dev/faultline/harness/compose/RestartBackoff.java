@@ -1,7 +1,6 @@
 package dev.faultline.harness.compose;
 
 import com.google.common.collect.Comparators;
-import dev.faultline.harness.system.Emulation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -21,19 +20,15 @@ public final class RestartBackoff {
   /** A container that ran for this long gets the first delay again. */
   private static final Duration RESET_UPTIME = Duration.ofSeconds(10);
 
-  private static final Duration V1_DELAY = Duration.ofSeconds(1);
-
   private final RestartPolicy policy;
-  private final Emulation emulation;
   private final LongSupplier clockNanos;
   private Duration delay = FIRST_DELAY;
   private long startNanos;
   private int attempts;
   private boolean isRestarting;
 
-  public RestartBackoff(RestartPolicy policy, Emulation emulation, LongSupplier clockNanos) {
+  public RestartBackoff(RestartPolicy policy, LongSupplier clockNanos) {
     this.policy = policy;
-    this.emulation = emulation;
     this.clockNanos = clockNanos;
   }
 
@@ -42,7 +37,7 @@ public final class RestartBackoff {
    * start}.
    */
   public synchronized void started() {
-    if (!isRestarting && emulation != Emulation.V1) {
+    if (!isRestarting) {
       attempts = 0;
     }
     isRestarting = false;
@@ -63,6 +58,6 @@ public final class RestartBackoff {
             : Comparators.min(delay.multipliedBy(2), MAX_DELAY);
     attempts++;
     isRestarting = true;
-    return Optional.of(policy.delay().orElse(emulation == Emulation.V1 ? V1_DELAY : delay));
+    return Optional.of(policy.delay().orElse(delay));
   }
 }

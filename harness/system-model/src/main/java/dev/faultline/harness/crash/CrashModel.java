@@ -146,7 +146,7 @@ public final class CrashModel implements Closeable {
     this.directory = directory.toRealPath();
     this.rules = rules;
     this.opener = opener;
-    this.journal = new Journal(rules.isEarlierRelease);
+    this.journal = new Journal();
     this.entries =
         new UnsyncedEntries(
             this.directory,
@@ -387,10 +387,6 @@ public final class CrashModel implements Closeable {
     if (change == null) {
       return;
     }
-    if (rules.isVersion1) {
-      Version1.trim(entries);
-      return;
-    }
     NameChange.Backup backup = change.backup;
     UnsyncedFile removed = backup == null ? null : files.get(backup.target().inode());
     if (removed != null && backup != null && backup.link() != null) {
@@ -447,10 +443,6 @@ public final class CrashModel implements Closeable {
       return Sync.NONE;
     }
     journal.beginSync();
-    if (rules.isVersion1) {
-      long mark = Version1.syncMark(entries.log(), name, inode, !rules.losesSyncedRenames);
-      return new Sync(List.of(new Entries(mark)));
-    }
     boolean isDirectory =
         !files.containsKey(inode) && !cleanFiles.containsKey(inode) && Files.isDirectory(name);
     Directory synced = isDirectory ? entries.directoryAt(name) : null;
@@ -544,7 +536,7 @@ public final class CrashModel implements Closeable {
           UnsyncedFile file = files.get(inode);
           if (file != null && succeeds) {
             file.commitSize(journal.mark(), from, to);
-            file.syncRange(from, to, rules.isVersion1);
+            file.syncRange(from, to);
           } else if (file != null) {
             file.failSync(from, to);
           }
@@ -617,14 +609,10 @@ public final class CrashModel implements Closeable {
    * Undoes a random part of the unsynced changes, or all of them if {@code losesAll} is set. What
    * remains is durable. No program may be using the files.
    *
-   * @return what was lost; always empty for the first version of the model
+   * @return what was lost
    */
   public List<DiskLoss> losePower(RandomGenerator random, boolean losesAll) throws IOException {
     resolvePendingChange();
-    if (rules.isVersion1) {
-      losePowerAsVersion1(random, losesAll);
-      return List.of();
-    }
     PowerLoss loss = new PowerLoss(journal, entries.log(), files, random);
     for (UnsyncedFile file : files.values()) {
       if (file.tearsAtPowerLoss()) {
@@ -656,19 +644,6 @@ public final class CrashModel implements Closeable {
     }
     entries.losePower(loss.names());
     return losses;
-  }
-
-  private void losePowerAsVersion1(RandomGenerator random, boolean losesAll) throws IOException {
-    try {
-      for (UnsyncedFile file : files.values()) {
-        Version1.loseWrites(file, random, losesAll, rules.reordersWrites);
-        file.loseMappedPages(random, losesAll);
-        file.loseFailedWrites();
-      }
-    } finally {
-      closeFiles();
-    }
-    entries.losePower(Version1.loseNames(entries.log(), random, losesAll));
   }
 
   private void closeFiles() throws IOException {

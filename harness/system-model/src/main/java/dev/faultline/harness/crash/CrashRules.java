@@ -9,11 +9,9 @@ import java.util.Set;
  */
 public final class CrashRules {
   final DiskModel model;
-  final boolean isVersion1;
   final boolean reordersWrites;
   final boolean losesSyncedRenames;
   private final boolean losesFirstStart;
-  final boolean isEarlierRelease;
 
   /** The real file systems on which all power losses so far could have happened. */
   final Set<FileSystemType> candidates;
@@ -24,45 +22,31 @@ public final class CrashRules {
    * @param reordersWrites whether a later write to a file can survive without an earlier one
    * @param losesSyncedRenames whether only a sync of its directory makes a rename durable
    * @param losesFirstStart whether a simulated server's writes before the workload need a sync too
-   * @param isEarlierRelease whether a stored run is replayed, which may have states that no real
-   *     file system leaves
    */
   public CrashRules(
       DiskModel model,
       boolean reordersWrites,
       boolean losesSyncedRenames,
-      boolean losesFirstStart,
-      boolean isEarlierRelease) {
+      boolean losesFirstStart) {
     this.losesFirstStart = losesFirstStart;
-    this.isEarlierRelease = isEarlierRelease;
     this.model = model;
-    this.isVersion1 = model == DiskModel.V1;
     this.candidates = model.fileSystems();
     this.reordersWrites = reordersWrites;
     this.losesSyncedRenames = losesSyncedRenames;
   }
 
-  /** Creates today's rules for a disk whose first start is not simulated. */
+  /** Creates rules for a disk whose first start is not simulated. */
   public CrashRules(DiskModel model, boolean reordersWrites, boolean losesSyncedRenames) {
-    this(model, reordersWrites, losesSyncedRenames, false, false);
+    this(model, reordersWrites, losesSyncedRenames, false);
   }
 
   public boolean losesFirstStart() {
     return losesFirstStart;
   }
 
-  public boolean isEarlierRelease() {
-    return isEarlierRelease;
-  }
-
   /** Returns rules that allow whatever ext4, XFS or btrfs can do. */
   public static CrashRules standard() {
     return new CrashRules(
         DiskModel.ALL, /* reordersWrites= */ true, /* losesSyncedRenames= */ false);
-  }
-
-  /** Returns whether these are the rules of earlier releases. */
-  public boolean isVersion1() {
-    return isVersion1;
   }
 }

@@ -11,9 +11,7 @@ public enum DiskModel {
   ALL,
   EXT4,
   XFS,
-  BTRFS,
-  /** The model of earlier releases, with which their runs are replayed. */
-  V1;
+  BTRFS;
 
   /** Returns its name, as users write it. */
   public String label() {
@@ -23,7 +21,7 @@ public enum DiskModel {
   /** Returns the file systems among which a run chooses. */
   public Set<FileSystemType> fileSystems() {
     return switch (this) {
-      case ALL, V1 -> EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
+      case ALL -> EnumSet.range(FileSystemType.EXT4, FileSystemType.BTRFS);
       case EXT4 -> EnumSet.of(FileSystemType.EXT4);
       case XFS -> EnumSet.of(FileSystemType.XFS);
       case BTRFS -> EnumSet.of(FileSystemType.BTRFS);

@@ -11,17 +11,11 @@ import dev.faultline.checkers.faults.FileSystemType;
  * file, and otherwise commits whole transactions; see {@code btrfs_sync_file}.
  */
 final class Journal {
-  /** See {@link CrashRules#isEarlierRelease}. */
-  final boolean isEarlierRelease;
 
   private long nextSequence;
   private long ext4Mark;
   private long xfsMark;
   private long lastSyncMark;
-
-  Journal(boolean isEarlierRelease) {
-    this.isEarlierRelease = isEarlierRelease;
-  }
 
   /** Returns the number of a new change. */
   long append() {

@@ -94,7 +94,6 @@ final class PowerLoss {
     if (narrowDown(rules)
         || (rules.model.fileSystems().size() > 1
             && (state == CrashState.POSIX_NAMES
-                || rules.isEarlierRelease
                 || !new DiskLosses(losses()).fileSystems().isEmpty()))) {
       return;
     }
@@ -153,8 +152,7 @@ final class PowerLoss {
           case 1 -> randomMark(committed);
           default -> journal.mark();
         };
-    boolean keepsLoggedNames =
-        (type == POSIX || (type == BTRFS && journal.isEarlierRelease)) && random.nextBoolean();
+    boolean keepsLoggedNames = type == POSIX && random.nextBoolean();
     keepMetadata(
         mark,
         change ->

@@ -257,12 +257,11 @@ final class UnsyncedEntries {
       }
     }
     markSynced(BTRFS, logged::contains);
-    if (!journal.isEarlierRelease) {
-      logParents(
-          isOwn.or(change ->
-              directory != null && change.sequence < mark && change.movesOutOf(directory)),
-          mark);
-    }
+
+    logParents(
+        isOwn.or(
+            change -> directory != null && change.sequence < mark && change.movesOutOf(directory)),
+        mark);
     markSynced(POSIX, isOwn.and(NameChange::addsName).or(staysInside));
     dropDurable();
   }

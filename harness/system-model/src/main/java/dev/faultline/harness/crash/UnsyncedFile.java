@@ -145,7 +145,7 @@ final class UnsyncedFile {
     UnsyncedWrite write = UnsyncedWrite.save(journal.append(), file, from, to, kind, MAX_LOG_BYTES);
     if (write != null) {
       appendToUndoLog(write);
-      if (!journal.isEarlierRelease && write.mayAllocate(file)) {
+      if (write.mayAllocate(file)) {
         allocatingWrites.add(write.sequence());
       }
     } else {
@@ -230,8 +230,7 @@ final class UnsyncedFile {
    */
   void commitSize(long mark, long from, long to) {
     for (UnsyncedWrite change : log.reversed()) {
-      if (!journal.isEarlierRelease
-          && change.sequence() < mark
+      if (change.sequence() < mark
           && change.changesSize()
           && change.to() <= alignUp(change.fileSizeBefore())) {
         // ext4 records an append within the last block at once, so a sync of any range commits it.
@@ -265,20 +264,20 @@ final class UnsyncedFile {
    * Commits the current contents of the blocks in a range. Like fdatasync(2), it also commits the
    * metadata that is needed to read them: all resizes, and the size up to the end of the range.
    */
-  void syncRange(long from, long to, boolean isVersion1) throws IOException {
+  void syncRange(long from, long to) throws IOException {
     long start = alignDown(from);
     long end = alignUp(to);
     syncedResizeMark = journal.mark();
-    if (isVersion1 || mappedPages != null) {
+    if (mappedPages != null) {
       commitSyncedResizes();
     }
-    while (!isVersion1 && !log.isEmpty() && log.getFirst().leavesNoDataOutside(start, end)) {
+    while (!log.isEmpty() && log.getFirst().leavesNoDataOutside(start, end)) {
       commitBefore(log.getFirst().sequence() + 1);
     }
     if (areAllUnsyncedWritesWithin(start, end)) {
       commitBefore(journal.mark());
     } else {
-      saveSyncedBlocks(start, end, isVersion1);
+      saveSyncedBlocks(start, end);
     }
     failedSize = null;
     if (mappedPages != null) {
@@ -301,7 +300,7 @@ final class UnsyncedFile {
   }
 
   /** Moves the changed blocks of a range out of the undo log, into {@link #syncedBlocks}. */
-  private void saveSyncedBlocks(long start, long end, boolean isVersion1) throws IOException {
+  private void saveSyncedBlocks(long start, long end) throws IOException {
     Set<Long> blocks =
         new TreeSet<>(syncedBlocks.subMap(start / BLOCK_BYTES, end / BLOCK_BYTES).keySet());
     long limit = Math.min(end, size());
@@ -314,7 +313,7 @@ final class UnsyncedFile {
     for (long block : blocks) {
       syncedBlocks.put(block, new SyncedBlock(journal.mark(), file.readBlock(block)));
     }
-    log.removeIf(write -> isWithin(write, start, end) && (isVersion1 || !write.isMetadata()));
+    log.removeIf(write -> isWithin(write, start, end) && !write.isMetadata());
     summarizeLog();
   }
 

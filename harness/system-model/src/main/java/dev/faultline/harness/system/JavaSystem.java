@@ -1,8 +1,7 @@
 package dev.faultline.harness.system;
 
-import dev.faultline.nemeses.NodeState;
-
 import dev.faultline.harness.Plugins;
+import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.File;
 import java.net.InetSocketAddress;

@@ -2,7 +2,6 @@ package dev.faultline.harness.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.system.Emulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +12,10 @@ class RestartBackoffTest {
   private long nowNanos;
 
   /** Returns the delay after each uptime, or -1 if the policy gives up. */
-  private List<Long> delaysMillis(Emulation emulation, int maxAttempts, int... uptimesSeconds) {
+  private List<Long> delaysMillis(int maxAttempts, int... uptimesSeconds) {
     RestartBackoff backoff =
         new RestartBackoff(
             new RestartPolicy(RestartPolicy.Condition.ON_FAILURE, maxAttempts, Optional.empty()),
-            emulation,
             () -> nowNanos);
     List<Long> delays = new ArrayList<>();
     for (int uptime : uptimesSeconds) {
@@ -30,13 +28,12 @@ class RestartBackoffTest {
 
   @Test
   void theDelayDoublesUntilTheContainerStaysUp() {
-    assertThat(delaysMillis(Emulation.LATEST, 0, 0, 9, 0, 0, 0, 0, 0, 10))
+    assertThat(delaysMillis(0, 0, 9, 0, 0, 0, 0, 0, 10))
         .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 3_200L, 100L);
   }
 
   @Test
-  void aManualStartResetsTheAttemptsExceptInTheFirstVersion() {
-    assertThat(delaysMillis(Emulation.LATEST, 1, 0, 0, 0)).containsExactly(100L, -1L, 100L);
-    assertThat(delaysMillis(Emulation.V1, 1, 0, 0, 0)).containsExactly(1_000L, -1L, -1L);
+  void aManualStartResetsTheAttempts() {
+    assertThat(delaysMillis(1, 0, 0, 0)).containsExactly(100L, -1L, 100L);
   }
 }

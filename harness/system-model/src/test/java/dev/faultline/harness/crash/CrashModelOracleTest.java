@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the undo logs against oracles that keep every state of the files, on random programs. */
@@ -47,9 +46,8 @@ class CrashModelOracleTest {
 
   @TempDir Path temporary;
 
-  private static CrashRules rules(boolean isVersion1, boolean reordersWrites) {
-    return new CrashRules(
-        isVersion1 ? DiskModel.V1 : DiskModel.ALL, reordersWrites, /* losesSyncedRenames= */ false);
+  private static CrashRules rules(boolean reordersWrites) {
+    return new CrashRules(DiskModel.ALL, reordersWrites, /* losesSyncedRenames= */ false);
   }
 
   /** A program that works on one file, and reports each change to the model. */
@@ -114,66 +112,22 @@ class CrashModelOracleTest {
     }
   }
 
-  @Test
-  void inVersion1AFileReturnsToAnEarlierStateOrATornWriteSinceItsLastSync() throws IOException {
-    for (long seed = 0; seed < SEEDS; seed++) {
-      try (FileProgram program =
-          new FileProgram(seed, rules(/* isVersion1= */ true, /* reordersWrites= */ false))) {
-        SplittableRandom random = program.random;
-        int[] synced = program.state();
-        List<int[]> possible = new ArrayList<>(List.of(synced));
-        for (int step = 0; step < STEPS; step++) {
-          int[] before = program.state();
-          int from = random.nextInt(SECTORS);
-          switch (random.nextInt(6)) {
-            case 0 -> program.resize(from);
-            case 1 -> {
-              program.model.complete(program.beginSync());
-              synced = before;
-              possible.clear();
-            }
-            default -> {
-              int to = random.nextInt(from, SECTORS) + 1;
-              program.write(from, to);
-              boolean overwrites = before[to - 1] != ABSENT;
-              int unit = overwrites ? 1 : BLOCK_BYTES / SECTOR;
-              for (int boundary = from / unit * unit + unit; boundary < to; boundary += unit) {
-                int[] torn = before.clone();
-                System.arraycopy(program.state(), 0, torn, 0, boundary);
-                possible.add(torn);
-              }
-            }
-          }
-          possible.add(program.state());
-        }
-        boolean losesAll = seed % 4 == 0;
-
-        program.model.losePower(random, losesAll);
-
-        assertThat(losesAll ? List.of(synced) : possible)
-            .as("%s", program.steps)
-            .contains(program.state());
-      }
-    }
-  }
-
   /**
    * Adds mappings, syncs of ranges, overlapping syncs and failed syncs. The oracle knows for each
    * sector all values that it has had since the start of the last sync that covered it.
    */
   @ParameterizedTest
-  @CsvSource({"true, false", "true, true", "false, false", "false, true"})
-  void noSyncedSectorIsLostAndNoValueIsInvented(boolean isVersion1, boolean reordersWrites)
-      throws IOException {
+  @ValueSource(booleans = {true, false})
+  void noSyncedSectorIsLostAndNoValueIsInvented(boolean reordersWrites) throws IOException {
     for (long seed = 0; seed < 3L * SEEDS; seed++) {
-      try (FileProgram program = new FileProgram(seed, rules(isVersion1, reordersWrites))) {
+      try (FileProgram program = new FileProgram(seed, rules(reordersWrites))) {
         SectorOracle oracle = new SectorOracle(program);
         for (int step = 0; step < STEPS; step++) {
           oracle.step();
         }
 
         List<CrashState> states = List.copyOf(program.model.exposure().keySet());
-        if (isVersion1 || states.isEmpty() || seed % 3 > 0) {
+        if (states.isEmpty() || seed % 3 > 0) {
           program.model.losePower(program.random, seed % 4 == 0);
         } else {
           program.model.losePower(
@@ -307,17 +261,15 @@ class CrashModelOracleTest {
    * The oracle identifies files by their contents and directories by their inode numbers, whereas
    * the model follows their names. This must hold whenever the model names XFS.
    */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theNamesReturnToAStateSinceTheLastChangeThatWasSynced(boolean isVersion1)
-      throws IOException {
+  @Test
+  void theNamesReturnToAStateSinceTheLastChangeThatWasSynced() throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {
       Path root = temporary.toRealPath().resolve("n2");
       FileTree.delete(root);
       Files.createDirectory(root);
       SplittableRandom random = new SplittableRandom(seed);
       try (CrashModel model =
-          new CrashModel(root, rules(isVersion1, /* reordersWrites= */ true), DataFile::new)) {
+          new CrashModel(root, rules(/* reordersWrites= */ true), DataFile::new)) {
         List<Map<Path, String>> states = new ArrayList<>(List.of(tree(root)));
         Map<Long, Integer> lastChange = new TreeMap<>();
         int oldest = 0;

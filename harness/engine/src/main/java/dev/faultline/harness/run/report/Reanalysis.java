@@ -127,7 +127,7 @@ public final class Reanalysis {
    * empty.
    */
   static Scenario scenario(Path file, List<Path> plugins) throws IOException {
-    GivenOptions stored = GivenOptions.read(file);
+    GivenOptions stored = GivenOptions.readForAnalysis(file);
     if (plugins.isEmpty()) {
       return Scenario.resolve(stored);
     }

@@ -94,7 +94,6 @@ record OptionRule(Reason refusal, Reason warning) {
           "fault-until",
           "without",
           "disk-model",
-          "emulation",
           "always");
 
   private static final List<SimulatorFault> POWER_LOSS_EFFECTS =

@@ -394,9 +394,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
         each.hasWritebackError |= inodes.contains(CrashModel.inode(each.link));
       }
     }
-    if (isEarlierRelease()) {
-      return;
-    }
+
     try (Stream<Path> links = Files.list(PROC.resolve("fd"))) {
       for (Path link : links.toList()) {
         int fd = Integer.parseInt(String.valueOf(link.getFileName()));

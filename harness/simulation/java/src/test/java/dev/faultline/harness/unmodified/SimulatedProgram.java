@@ -12,7 +12,6 @@ import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.NodeWatch;
@@ -168,7 +167,6 @@ final class SimulatedProgram {
             Path.of(told[2]),
             List.of(),
             DiskSettings.standard(/* tracksWrites= */ false),
-            Emulation.LATEST,
             Optional.empty());
     Simulator simulator =
         new JavaSimulator(

@@ -23,7 +23,6 @@ import dev.faultline.harness.simulation.programs.NodeContainer;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.simulation.programs.ScratchPaths;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.DiskState;
@@ -70,7 +69,6 @@ final class ContainerFixture implements AutoCloseable {
             scratch,
             List.of(),
             DiskSettings.standard(/* tracksWrites= */ true),
-            Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), SimulatorFaultRates.CALM);

@@ -10,7 +10,6 @@ import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +52,6 @@ public record IsolatedSimulation(
             logDirectory,
             inputs,
             DiskSettings.standard(/* tracksWrites= */ false),
-            Emulation.LATEST,
             Optional.empty());
     SimulatedNetwork links =
         new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);

@@ -24,7 +24,6 @@ import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.harness.system.ClientEndpoint;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
@@ -154,14 +153,11 @@ public final class ProgramCluster extends VirtualCluster {
       }
       AddressPlan plan = AddressPlan.of(system, options, names);
       plan.addHostsTo(clientHost.network());
-      if (simulation.emulation() != Emulation.V1) {
-        clientHost
-            .network()
-            .setGateway(
-                plan.gateway(),
-                plan.nodes().stream().filter(provisioner::runsInContainer).toList());
-        clientHost.network().enableZeroWindowTimeouts();
-      }
+      clientHost
+          .network()
+          .setGateway(
+              plan.gateway(), plan.nodes().stream().filter(provisioner::runsInContainer).toList());
+      clientHost.network().enableZeroWindowTimeouts();
       if (simulation.faultRates().rate(SimulatorFault.HALF_OPEN_CONNECTIONS) > 0) {
         clientHost.network().halfOpenConnections().enable(names);
       }
@@ -229,9 +225,7 @@ public final class ProgramCluster extends VirtualCluster {
     for (ProgramNode program : programs.values()) {
       project.add(program, clientHost.network());
     }
-    if (simulation.emulation() != Emulation.V1) {
-      clientHost.network().setAddressSelection(project::shuffleRunning);
-    }
+    clientHost.network().setAddressSelection(project::shuffleRunning);
   }
 
   private MemberChanges createMemberChanges() {
@@ -341,9 +335,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Optional<Duration> stopGracePeriod(String name) {
-    return simulation.emulation() == Emulation.V1
-        ? Optional.empty()
-        : system.ability(ComposeProject.class).map(compose -> compose.stopGracePeriod(name));
+    return system.ability(ComposeProject.class).map(compose -> compose.stopGracePeriod(name));
   }
 
   @Override

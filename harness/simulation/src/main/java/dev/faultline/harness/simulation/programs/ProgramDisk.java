@@ -100,9 +100,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
    */
   public final void attach(String node, SimulationContext context, LongSupplier now) {
     lossListener = losses -> context.events().diskLost(node, losses);
-    if (!rules.isEarlierRelease()) {
-      limitListener = limit -> context.events().writesKept(node, limit);
-    }
+    limitListener = limit -> context.events().writesKept(node, limit);
     brokenSync = context.disks().brokenSync();
     brokenSync.ifPresent(
         sync -> context.events().featureIgnored("syncs, for --break-sync " + sync));
@@ -185,11 +183,6 @@ public abstract class ProgramDisk implements CallSites.Disk {
     }
   }
 
-  /** Returns whether the run replays one that an earlier release has stored. */
-  protected final boolean isEarlierRelease() {
-    return rules.isEarlierRelease();
-  }
-
   // Planned faults.
 
   /** Sets the faults that the fault plan injects, in addition to the random ones. */
@@ -260,11 +253,6 @@ public abstract class ProgramDisk implements CallSites.Disk {
   @Override
   public final void leaveAtPowerLoss(CrashState state) {
     nextState = state;
-  }
-
-  /** Returns whether calls on files without a name have call sites. Earlier releases had none. */
-  public final boolean hasSitesOfDeletedFiles() {
-    return !rules.isVersion1();
   }
 
   // Mutations.

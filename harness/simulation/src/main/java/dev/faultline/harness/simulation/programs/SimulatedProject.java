@@ -15,7 +15,6 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.NameTable;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.ProgramOutput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +45,6 @@ final class SimulatedProject implements StartOrder.Nodes {
   private final Map<String, SimulatedService> services = new LinkedHashMap<>();
   private final List<CommandRunner> commandRunners = new ArrayList<>();
   private final Map<InetAddress, ProgramNode> nodesByAddress = new LinkedHashMap<>();
-  private final Emulation emulation;
   private final RandomGenerator addressOrder;
   private boolean isClosed;
 
@@ -67,7 +65,6 @@ final class SimulatedProject implements StartOrder.Nodes {
     this.provisioner = provisioner;
     this.cleanExits = new CleanExits(nodes, context.events());
     this.starter = starter;
-    this.emulation = context.emulation();
     this.addressOrder = context.randomStream("name server");
   }
 
@@ -79,7 +76,7 @@ final class SimulatedProject implements StartOrder.Nodes {
     String name = node.addresses().node();
     Service definition = Objects.requireNonNull(definitions.get(name), name);
     SimulatedService service =
-        new SimulatedService(definition, node, scheduler, cleanExits, emulation, () -> start(name));
+        new SimulatedService(definition, node, scheduler, cleanExits, () -> start(name));
     nodesByAddress.put(node.addresses().client().getAddress(), node);
     services.put(name, service);
     node.setSupervisor(service);

@@ -7,7 +7,6 @@ import dev.faultline.harness.compose.CrashLoopDetector;
 import dev.faultline.harness.compose.RestartBackoff;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +26,6 @@ final class SimulatedService implements NodeSupervisor {
   private final Runnable restart;
   private final CrashLoopDetector crashLoop;
   private final RestartBackoff backoff;
-  private final Emulation emulation;
 
   /** Null before the first start, or without a health check. */
   private @Nullable HealthMonitor monitor;
@@ -42,10 +40,8 @@ final class SimulatedService implements NodeSupervisor {
       ProgramNode node,
       Scheduler scheduler,
       CleanExits cleanExits,
-      Emulation emulation,
       Runnable restart) {
-    this.emulation = emulation;
-    this.backoff = new RestartBackoff(service.restart(), emulation, scheduler::nowNanos);
+    this.backoff = new RestartBackoff(service.restart(), scheduler::nowNanos);
     this.service = service;
     this.node = node;
     this.scheduler = scheduler;
@@ -80,8 +76,7 @@ final class SimulatedService implements NodeSupervisor {
   boolean reportsHealth() throws IOException {
     crashLoop.check();
     boolean mayRecheck =
-        emulation != Emulation.V1
-            && cleanExits.isFaultInjected()
+        cleanExits.isFaultInjected()
             && node.condition() == NodeCondition.RUNNING
             && state().awaitsHealth();
     return (mayRecheck && monitor != null && monitor.passesRecheck()) || state().reportsHealth();

@@ -11,7 +11,6 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.SystemFile;
@@ -68,7 +67,6 @@ class ProgramClusterTest {
             directory,
             List.of(),
             DiskSettings.standard(/* tracksWrites= */ false),
-            Emulation.LATEST,
             Optional.empty());
     cluster =
         new ProgramCluster(

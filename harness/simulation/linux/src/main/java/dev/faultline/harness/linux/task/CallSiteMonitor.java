@@ -234,9 +234,7 @@ final class CallSiteMonitor {
       if (name == null || !name.toString().endsWith(DELETED)) {
         return name;
       }
-      return disk(thread).hasSitesOfDeletedFiles()
-          ? Path.of(name.toString().replace(DELETED, ""))
-          : null;
+      return Path.of(name.toString().replace(DELETED, ""));
     } catch (IOException | BadAddressException _) {
       return null; // The kernel rejects the call.
     }
