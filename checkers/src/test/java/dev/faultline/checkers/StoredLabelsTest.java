@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
-import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.coordination.CoordinationAnomaly;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.logs.LogsChecker;

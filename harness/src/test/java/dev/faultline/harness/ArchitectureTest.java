@@ -21,10 +21,12 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import dev.faultline.checkers.About;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.results.migration.FormerNames;
 import java.io.FileOutputStream;
 import java.io.FileWriter;
 import java.io.RandomAccessFile;
@@ -76,6 +78,36 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule PACKAGES_HAVE_NO_CYCLES =
       slices().matching("dev.faultline.(**)").should().beFreeOfCycles();
+
+  /**
+   * The classes that read stored events, kinds or options, and those that compute checksums of
+   * them.
+   */
+  private static final String READERS =
+      "LogsChecker|FaultObservations|FindingKinds|GivenOptions|StoredOptions|StoredScenario"
+          + "|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm";
+
+  /**
+   * {@code FormerNames} is exempt: it must never be stored, so it is passed on with the findings.
+   */
+  @ArchTest
+  static final ArchRule ONLY_READERS_USE_THE_MIGRATION =
+      ArchRuleDefinition.noClasses()
+          .that(not(resideInAnyPackage("..migration..")))
+          .and(not(nameMatching(".*\\.(" + READERS + ")(\\$.*)?")))
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage("dev.faultline..migration").and(not(type(FormerNames.class))));
+
+  /**
+   * A checker records a former kind, because it depends on the evidence. Only identifiers use it.
+   */
+  @ArchTest
+  static final ArchRule ONLY_KINDS_DEPEND_ON_A_FORMER_KIND =
+      ArchRuleDefinition.noClasses()
+          .that(not(nameMatching(".*\\.(FindingKinds|RecordedHistories)")))
+          .should()
+          .callMethod(About.class, "formerly");
 
   /** Invalid options must be reported before anything contacts Docker, a host or a process. */
   @ArchTest

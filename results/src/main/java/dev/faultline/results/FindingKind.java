@@ -1,55 +1,38 @@
 package dev.faultline.results;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import dev.faultline.checkers.About;
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Property;
-import dev.faultline.checkers.RunProperties;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
-import dev.faultline.results.compat.LegacyKinds;
-import dev.faultline.results.compat.LegacyReasons;
-import dev.faultline.results.compat.MessageMask;
-import dev.faultline.results.compat.StoredNames;
-import dev.faultline.results.text.SecretMask;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The identity of a finding, without its seed, times, nodes, keys and values. Two runs of one
  * system and workload whose findings have the same kind probably show the same bug. Immutable.
  *
  * <p>The checker and the violation are stored and feed the {@code F-...} identifiers, so they never
- * change when a message is reworded. Show {@link #title} and {@link #displayName} to people.
+ * change when a message is reworded. Show {@link #title} and {@link #displayName} to people. {@link
+ * FindingKinds} reads kinds from results and files.
  *
  * @param violation the checker's word for the anomaly, then optionally a colon and which instance
  *     it is: {@code stale-read}, {@code exited unasked: leader-completeness}
- * @param legacyViolation the violation under which earlier releases reported the same evidence, if
- *     that does not follow from the current one; otherwise empty. It is an alias, and does not
- *     affect equality.
+ * @param alias the violation under which earlier releases reported the same evidence, if that does
+ *     not follow from the current one; otherwise empty. It does not affect equality.
  */
 public record FindingKind(
     String checker,
     String violation,
-    @JsonProperty(value = StoredNames.LEGACY_VIOLATION, isRequired = OptBoolean.FALSE)
-        @JsonSetter(nulls = Nulls.AS_EMPTY)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        String legacyViolation) {
+    @JsonProperty("formerly") @JsonInclude(JsonInclude.Include.NON_EMPTY) String alias) {
 
   /** Checkers whose findings quote the system under test. */
   private static final List<String> QUOTING_CHECKERS =
@@ -71,109 +54,18 @@ public record FindingKind(
       CommandsChecker.Failure.INVALID_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
-  /** The keys that an UNKNOWN result lists because none of their final reads succeeded. */
-  private static final Pattern UNREAD_KEYS =
-      Pattern.compile("(?<=^no final read) of .*?(?= succeeded)");
-
-  /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
-  public FindingKind {
-    Objects.requireNonNull(checker, "checker");
-    violation = FormerNames.mask(LegacyKinds.currentKind(checker, violation));
-    legacyViolation = FormerNames.mask(legacyViolation);
-  }
-
   public FindingKind(String checker, String violation) {
     this(checker, violation, "");
   }
 
-  /** Returns the kind that {@link #toString} returned, perhaps in an earlier release. */
-  public static FindingKind parse(String text) {
-    String[] parts = text.split(": ", 2);
-    return new FindingKind(parts[0], parts.length == 1 ? "" : parts[1]);
-  }
-
-  /**
-   * Returns the kind of the first violation in {@code result}, or else of the first property that
-   * it did not show. Earlier releases stored no properties, so their summary is used.
-   */
-  public static FindingKind of(CheckResult result) {
-    if (result.verdict() instanceof Verdict.Unknown && Property.areListedIn(result)) {
-      Property first = RunProperties.of(List.of(result)).notShown().getFirst();
-      return new FindingKind(
-          result.checker(), Objects.requireNonNull(first.cause()).label() + ": " + first.name());
-    }
-    String summary = UNREAD_KEYS.matcher(result.summary()).replaceFirst("");
-    return result.violations().stream()
-        .findFirst()
-        .map(finding -> of(result, finding))
-        .orElseGet(() ->
-            new FindingKind(
-                result.checker(), LegacyKinds.deriveName(LegacyReasons.toLegacyWording(summary))));
-  }
-
-  /** Returns the kind of every violation in {@code results}, the most important first. */
-  public static List<FindingKind> allIn(List<CheckResult> results) {
-    // An alias must not accept a run in which the kind also occurs without that alias.
-    Map<FindingKind, FindingKind> kinds = new LinkedHashMap<>();
-    results.stream()
-        .filter(result -> result.verdict() instanceof Verdict.Invalid)
-        .flatMap(result ->
-            Stream.concat(
-                Stream.of(of(result)),
-                result.violations().stream().map(finding -> of(result, finding))))
-        .forEach(kind ->
-            kinds.merge(
-                kind, kind, (first, next) -> next.legacyViolation.isEmpty() ? next : first));
-    return List.copyOf(kinds.values());
-  }
-
-  /** Masks first and normalizes then, so that the stored, masked finding has the same kind. */
-  private static FindingKind of(CheckResult result, Finding finding) {
-    About about = finding.about();
-    About masked =
-        about
-            .withWhich(SecretMask.OUTPUT.mask(about.which()))
-            .withFormerly(SecretMask.OUTPUT.mask(about.formerly()));
-    FindingKind original = derive(result, finding);
-    FindingKind kind = masked.equals(about) ? original : derive(result, finding.with(masked));
-    FormerNames.add(original.violation, kind.violation);
-    FormerNames.add(original.legacyViolation, kind.legacyViolation);
-    return kind;
-  }
-
-  private static FindingKind derive(CheckResult result, Finding finding) {
-    String subject = finding.about().which();
-    if (NameChecksum.isSealed(subject)) {
-      return new FindingKind(
-          result.checker(), finding.kind() + ": " + subject, finding.about().formerly());
-    }
-    if (isLoggedBug(result.checker(), finding.kind())) {
-      return new FindingKind(result.checker(), finding.kind() + ": " + subject);
-    }
-    String kind =
-        finding.kind().isEmpty()
-            ? LegacyKinds.deriveName(result, finding)
-            : finding.kind()
-                + (subject.isEmpty() ? "" : ": " + normalizeSubject(result.checker(), subject));
-    String former = finding.about().formerly();
-    boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !subject.isEmpty();
-    return new FindingKind(
-        result.checker(), kind, MessageMask.apply(keepsSymptom ? former + ": " + subject : former));
-  }
-
-  /**
-   * Normalizes a finding's subject, but preserves names that users chose. A rule's name follows its
-   * condition in parentheses; only the condition is normalized.
-   */
-  private static String normalizeSubject(String checker, String subject) {
-    if (checker.equals("logs") && ExitCause.of(subject) == ExitCause.EXIT_CODE) {
-      return subject;
-    }
-    if (!MessageMask.hasUserDefinedNames(checker)) {
-      return MessageMask.apply(subject);
-    }
-    int nameStart = checker.equals("rules") ? Math.max(0, subject.lastIndexOf(" (")) : 0;
-    return MessageMask.apply(subject.substring(0, nameStart)) + subject.substring(nameStart);
+  @JsonCreator
+  static FindingKind read(
+      @JsonProperty("checker") String checker,
+      @JsonProperty("violation") String violation,
+      @JsonProperty(value = "formerly", isRequired = OptBoolean.FALSE)
+          @JsonSetter(nulls = Nulls.AS_EMPTY)
+          String alias) {
+    return FindingKinds.named(checker, violation, alias);
   }
 
   /**
@@ -191,7 +83,7 @@ public record FindingKind(
 
   /** Reports whether an earlier release would have stored this finding as {@code other}. */
   private boolean wasStoredAs(FindingKind other) {
-    return (!legacyViolation.isEmpty() && new FindingKind(checker, legacyViolation).equals(other))
+    return (!alias.isEmpty() && alias.equals(other.violation))
         || (exitCause().isPresent() && broaderViolations().contains(other.violation));
   }
 
@@ -236,7 +128,7 @@ public record FindingKind(
     return exitCause().filter(ExitCause::isSpecific).isPresent() || isLoggedBug(checker, anomaly());
   }
 
-  private static boolean isLoggedBug(String checker, String anomaly) {
+  static boolean isLoggedBug(String checker, String anomaly) {
     return checker.equals("logs") && LOGGED_BUGS.contains(anomaly);
   }
 
@@ -278,26 +170,11 @@ public record FindingKind(
    * #resembles}.
    */
   public boolean isIn(List<CheckResult> results) {
-    return allIn(results).stream().anyMatch(this::resembles);
-  }
-
-  /** Returns the names under which earlier releases stored this kind. */
-  public List<String> legacyViolations() {
-    List<String> names = new ArrayList<>(LegacyKinds.legacyNamesOf(checker, violation));
-    if (!legacyViolation.isEmpty()) {
-      FindingKind former = new FindingKind(checker, legacyViolation);
-      names.add(former.violation);
-      names.addAll(former.legacyViolations());
-    }
-    for (String broader : broaderViolations()) {
-      names.add(broader);
-      names.addAll(LegacyKinds.legacyNamesOf(checker, broader));
-    }
-    return names;
+    return FindingKinds.allIn(results).stream().anyMatch(this::resembles);
   }
 
   /** Returns the kinds under which this one was reported before its symptom was distinguished. */
-  private List<String> broaderViolations() {
+  List<String> broaderViolations() {
     if (exitCause().isPresent()) {
       return switch (exitCause().get()) {
         case MESSAGE, LAST_LINE, SIGNAL, EXIT_CODE ->

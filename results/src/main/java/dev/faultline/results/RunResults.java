@@ -7,7 +7,6 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +54,7 @@ public record RunResults(
     }
 
     public static Check of(CheckResult result) {
-      var unused = FindingKind.allIn(List.of(result)); // Records FormerNames before it is masked.
+      var unused = FindingKinds.allIn(List.of(result)); // Records FormerNames before it is masked.
       return new Check(
           result.checker(),
           result.verdict().word(),
@@ -83,7 +82,7 @@ public record RunResults(
       boolean unsentOnly,
       String code,
       boolean definite,
-      @JsonProperty(value = StoredNames.RATIONALE, required = true) String rationale) {}
+      @JsonProperty(value = "why", required = true) String rationale) {}
 
   public static RunResults of(List<CheckResult> results, List<ErrorRow> errorTable) {
     return new RunResults(VERSION, results.stream().map(Check::of).toList(), errorTable, null);

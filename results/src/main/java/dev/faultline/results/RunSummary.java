@@ -14,7 +14,6 @@ import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
-import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -48,7 +47,7 @@ public record RunSummary(
     int version,
     String name,
     String seed,
-    @JsonProperty(value = StoredNames.FAULTLINE_VERSION, required = true) String faultlineVersion,
+    @JsonProperty(value = "faultline", required = true) String faultlineVersion,
     Instant started,
     long durationNanos,
     @JsonUnwrapped Deployment deployment,
@@ -59,9 +58,8 @@ public record RunSummary(
     int exitCode,
     @JsonUnwrapped Measurements measurements,
     HarnessHealth harness,
-    @JsonProperty(value = StoredNames.REPRODUCE_COMMANDS, required = true)
-        List<String> reproduceCommands,
-    @JsonProperty(value = StoredNames.RECHECK_COMMAND, required = true) String recheckCommand,
+    @JsonProperty(value = "again", required = true) List<String> reproduceCommands,
+    @JsonProperty(value = "recheck", required = true) String recheckCommand,
     List<FaultAvailability> availability,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable WallClockAnchor clock,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable RetainedData data,
@@ -158,8 +156,8 @@ public record RunSummary(
    * @param deletedBytes how much was deleted because it exceeded the default size limit
    */
   public record RetainedData(
-      @JsonProperty(value = StoredNames.RETAINED_BYTES, required = true) long retainedBytes,
-      @JsonProperty(value = StoredNames.DELETED_BYTES, required = true) long deletedBytes) {}
+      @JsonProperty(value = "keptBytes", required = true) long retainedBytes,
+      @JsonProperty(value = "leftOutBytes", required = true) long deletedBytes) {}
 
   public RunSummary {
     faults = List.copyOf(faults);

@@ -12,7 +12,6 @@ import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
-import dev.faultline.results.compat.StoredNames;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
 public record SeriesEvidence(
     long conclusive,
     List<String> faults,
-    @JsonProperty(value = StoredNames.INCONCLUSIVE, required = true) long inconclusive,
+    @JsonProperty(value = "weak", required = true) long inconclusive,
     String reason,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)

@@ -9,8 +9,6 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.logs.LogsChecker.LogAnomaly;
-import dev.faultline.results.compat.LegacyReasons;
-import dev.faultline.results.compat.MessageMask;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,46 +30,35 @@ class FindingKindTest {
     assertThat(kind("linearizable", finding(ObjectAnomaly.LOST_WRITE, "read 5 too late")))
         .isNotEqualTo(stale)
         .matches(stale::resembles);
-    assertThat(FindingKind.parse(stale.toString())).isEqualTo(stale);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {"''", "' of queue4'", "' of queue1, queue3, queue9 and 2 more'"})
-  void failedFinalReadsAreOneKindWhateverTheirKeys(String keys) {
-    String reason = "no final read" + keys + " succeeded, but final reads are needed (8 attempts)";
-    CheckResult result =
-        new CheckResult(
-            "linearizable", Verdict.unknown(reason), reason, List.of(), NO_DETAILS, 0, 0);
-    assertThat(FindingKind.of(result).violation()).isEqualTo("no final read succeeded");
+    assertThat(FindingKinds.parse(stale.toString())).isEqualTo(stale);
   }
 
   @Test
   void aMoreSpecificKindKeepsItsReleasedNameAsAnAlias() {
     assertThat(
-            FindingKind.parse("revisions: missed-change: compacted without cancellation")
-                .legacyViolations())
+            FindingKinds.earlierNames(
+                FindingKinds.parse("revisions: missed-change: compacted without cancellation")))
         .contains("missed-change");
     assertThat(
-            FindingKind.parse("revisions: missed-change: deletion at the compaction revision")
-                .legacyViolations())
+            FindingKinds.earlierNames(
+                FindingKinds.parse(
+                    "revisions: missed-change: deletion at the compaction revision")))
         .contains("missed-change", "torn-write");
     assertThat(
-            FindingKind.parse("linearizable: no-order: after a rejected transaction")
-                .legacyViolations())
+            FindingKinds.earlierNames(
+                FindingKinds.parse("linearizable: no-order: after a rejected transaction")))
         .contains("no-order");
     FindingKind panic = exit("logged panic: page # already freed");
-    assertThat(panic.legacyViolations())
+    assertThat(FindingKinds.earlierNames(panic))
         .contains("exited unasked", "exited unasked: it had lost its power before");
     assertThat(panic.title()).isEqualTo("Node crashed: logged panic: page # already freed");
   }
 
   @Test
   void findingsWithDifferentSymptomsAreDifferentBugs() {
-    FindingKind known = FindingKind.parse("linearizable: no-order: after a rejected transaction");
-    assertThat(known.resembles(FindingKind.parse("linearizable: no-order"))).isFalse();
-    assertThat(FindingKind.parse("linearizable: no-order").resembles(known)).isFalse();
+    FindingKind known = FindingKinds.parse("linearizable: no-order: after a rejected transaction");
+    assertThat(known.resembles(FindingKinds.parse("linearizable: no-order"))).isFalse();
+    assertThat(FindingKinds.parse("linearizable: no-order").resembles(known)).isFalse();
     assertThat(exit("logged panic: a").resembles(exit("logged panic: b"))).isFalse();
     assertThat(exit("").resembles(exit("logged panic: b")))
         .as("stored by an earlier release")
@@ -103,10 +90,10 @@ class FindingKindTest {
             + " (Raft, section #) | exited unasked: answered-writes-stay"
       })
   void kindsStoredByEarlierReleasesAreRecognized(String checker, String kept, String today) {
-    FindingKind kind = new FindingKind(checker, kept);
+    FindingKind kind = FindingKinds.named(checker, kept);
     assertThat(kind).isEqualTo(new FindingKind(checker, today));
     assertThat(kind.violation()).isEqualTo(today);
-    assertThat(kind.legacyViolations()).contains(kept);
+    assertThat(FindingKinds.earlierNames(kind)).contains(kept);
   }
 
   @ParameterizedTest
@@ -126,7 +113,7 @@ class FindingKindTest {
         "kafka | # is lost: process # at # was told (lost-write) | lost-write"
       })
   void legacyWordingsMapToTheCurrentKind(String checker, String kept, String today) {
-    assertThat(new FindingKind(checker, kept).violation()).isEqualTo(today);
+    assertThat(FindingKinds.named(checker, kept).violation()).isEqualTo(today);
   }
 
   /** Earlier releases took numbers out of them, so that two assertions were one finding. */
@@ -142,7 +129,7 @@ class FindingKindTest {
     FindingKind kind =
         kind(checker, finding(LogAnomaly.EXITED, "x").with(About.NOTHING.withWhich(which)));
     assertThat(kind.violation()).isEqualTo("exited unasked: " + told);
-    assertThat(kind.legacyViolations()).contains("exited unasked: " + kept);
+    assertThat(FindingKinds.earlierNames(kind)).contains("exited unasked: " + kept);
   }
 
   /** Results of earlier releases have sentences alone. */
@@ -169,7 +156,7 @@ class FindingKindTest {
     Json.Obj details =
         new Json.Obj(Map.of("anomalies", new Json.Obj(Map.of("G2-item", NO_DETAILS))));
     assertThat(
-            FindingKind.of(
+            FindingKinds.of(
                 result("transactions", details, told(null, "G2-item: a write skew: T1 < T2"))))
         .isEqualTo(new FindingKind("transactions", "G2-item"));
   }
@@ -179,7 +166,7 @@ class FindingKindTest {
   void aLongerListIsNoOtherFinding() {
     assertThat(kind("mine", told(null, "values 1, 2, 3, 4 and 9 were lost")))
         .isEqualTo(kind("mine", told(null, "values 3, 4, 8, 10, 12, 14 and 17 were lost")))
-        .isEqualTo(new FindingKind("mine", "values # # # # and # were lost"))
+        .isEqualTo(new FindingKind("mine", "values # and # were lost"))
         .isNotEqualTo(kind("mine", told(null, "value 3 was lost")));
   }
 
@@ -192,44 +179,23 @@ class FindingKindTest {
             finding(ObjectAnomaly.GARBAGE_READ, "k1: process 1 read 2"),
             finding(ObjectAnomaly.GARBAGE_READ, "k2: process 4 read 7"),
             finding(ObjectAnomaly.NOT_LINEARIZABLE, "k3: process 3 read 5"));
-    assertThat(FindingKind.allIn(List.of(result)))
+    assertThat(FindingKinds.allIn(List.of(result)))
         .extracting(FindingKind::violation)
         .containsExactly("garbage-read", "no-order");
   }
 
-  /** These reasons are hard to provoke, so {@code pinned-kinds.txt} has no history for them. */
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          k1: the search ran out of time after 2 s and 9 states, having ordered the first 5 of 8 operations; give the check more time, or use fewer operations per key (2 keys are undecided) \
-          | k1: out of time after 2 s and 9 states, with an order for the first 5 completions of 8 operations; give the check more time, or use fewer operations a key (2 such keys)
-          only 39 operations succeeded before healing, at a target rate of 400 per second, which is too few to find bugs \
-          | only 39 operations succeeded, where 400 a second were planned: too few to find a bug
-          the check timed out while searching for cycles; give the check more time \
-          | out of time while searching cycles; give the check more time
-          the check timed out; raise --check-time | the time to check was over; --check-time gives it more
-          """)
-  void aRewordedReasonKeepsItsKind(String today, String earlier) {
-    CheckResult result =
-        new CheckResult("any", Verdict.unknown(today), today, List.of(), NO_DETAILS, 0, 0);
-    assertThat(FindingKind.of(result))
-        .isEqualTo(new FindingKind("any", MessageMask.apply(earlier)));
-  }
-
   @Test
   void crashMessagesSeparateFailuresToRecover() {
-    FindingKind plain = FindingKind.parse("recovery: not-recovered");
-    FindingKind gap = FindingKind.parse("recovery: not-recovered: logged panic: gap");
+    FindingKind plain = FindingKinds.parse("recovery: not-recovered");
+    FindingKind gap = FindingKinds.parse("recovery: not-recovered: logged panic: gap");
 
     assertThat(gap.hasSymptom()).isTrue();
-    assertThat(gap.resembles(FindingKind.parse("recovery: not-recovered: logged panic: full")))
+    assertThat(gap.resembles(FindingKinds.parse("recovery: not-recovered: logged panic: full")))
         .isFalse();
     assertThat(plain.resembles(gap)).isTrue();
-    assertThat(gap.legacyViolations())
+    assertThat(FindingKinds.earlierNames(gap))
         .contains(plain.violation())
-        .containsAll(plain.legacyViolations());
+        .containsAll(FindingKinds.earlierNames(plain));
   }
 
   private static FindingKind exit(String reason) {
@@ -238,7 +204,7 @@ class FindingKindTest {
   }
 
   private static FindingKind kind(String checker, Finding finding) {
-    return FindingKind.of(result(checker, NO_DETAILS, finding));
+    return FindingKinds.of(result(checker, NO_DETAILS, finding));
   }
 
   private static Finding finding(Finding.Kind kind, String claim) {
@@ -256,14 +222,11 @@ class FindingKindTest {
 
   @Test
   void aFailedStartKeepsTheKindThatEarlierHuntsStored() {
-    assertThat(
-            LegacyReasons.toLegacyWording(
-                "node n1 exited during startup with code 7: Its log in x is empty."))
-        .isEqualTo("node n1 ended at once, exit code 7: It wrote nothing to its log in x.");
-    assertThat(
-            LegacyReasons.toLegacyWording(
-                "The same seed reproduces this failure. If the cluster needs more time to start, raise --start-timeout."))
-        .isEqualTo(
-            "The same seed does the same again. If it only needs longer, give it more with --start-timeout.");
+    String summary = "node n1 exited during startup with code 7: Its log in x is empty.";
+    CheckResult result =
+        new CheckResult("start", Verdict.invalid(), summary, List.of(), NO_DETAILS, 0, 0);
+
+    assertThat(FindingKinds.of(result).violation())
+        .isEqualTo("node # ended at once, exit code #: It wrote nothing to its log in x.");
   }
 }

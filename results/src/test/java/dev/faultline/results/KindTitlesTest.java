@@ -57,7 +57,7 @@ class KindTitlesTest {
           mine: value # was lost | mine | value # was lost
           """)
   void storedKindsAreShownByTheirTitles(String stored, String checker, String title) {
-    FindingKind kind = FindingKind.parse(stored);
+    FindingKind kind = FindingKinds.parse(stored);
     assertThat(kind.displayName()).isEqualTo(checker);
     assertThat(kind.title()).isEqualTo(title);
     assertThat(kind).hasToString(stored);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.coordination.ElectionChecker;
@@ -36,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the checkers on the histories in {@code pinned-kinds.txt} and compares the kinds and
  * identifiers with those that an earlier release gave. Users have these in their accepted findings
- * and stored hunts, so a failure here means that the code must change, not the file.
+ * , so a failure here means that the code must change, not the file.
  */
 class PinnedKindsTest {
 
@@ -69,13 +67,13 @@ class PinnedKindsTest {
     List<String> parts = List.of(check.split(" \\| "));
     CheckResult result =
         checker(parts.getFirst()).check(history(parts.subList(1, parts.size())), BUDGET);
-    FindingKind kind = FindingKind.of(asEarlierReleasesStoredIt(result));
+    FindingKind kind = FindingKinds.of(result);
     var identity = new Identity("system", "workload", kind);
     String[] expected = pinned.split(" ", 3);
     assertThat(result.verdict().word()).isEqualTo(expected[0]);
     if (kind.checker().equals("logs")) { // The released identifiers of exits are aliases.
       assertThat(identity.names()).contains(expected[1]);
-      assertThat(kind).matches(FindingKind.parse(expected[2])::matches);
+      assertThat(kind).matches(FindingKinds.parse(expected[2])::matches);
     } else {
       assertThat(identity.shortName()).isEqualTo(expected[1]);
       assertThat(kind).hasToString(expected[2]);
@@ -133,19 +131,5 @@ class PinnedKindsTest {
               null));
     }
     return history.build();
-  }
-
-  /** An UNKNOWN result that lists its properties is named after them instead. */
-  private static CheckResult asEarlierReleasesStoredIt(CheckResult result) {
-    return result.verdict() instanceof Verdict.Unknown
-        ? new CheckResult(
-            result.checker(),
-            result.verdict(),
-            result.summary(),
-            result.findings(),
-            new Json.Obj(Map.of()),
-            0,
-            0)
-        : result;
   }
 }

@@ -4,7 +4,7 @@ import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
-import dev.faultline.checkers.compat.StoredLabels;
+import dev.faultline.checkers.StoredLabels;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.SyntaxException;
 import java.util.Arrays;

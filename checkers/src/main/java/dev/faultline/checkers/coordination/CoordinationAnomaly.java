@@ -1,7 +1,7 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.compat.StoredLabels;
+import dev.faultline.checkers.StoredLabels;
 
 /** The violations that the checkers of locks, fencing tokens and elections report. */
 public enum CoordinationAnomaly implements Finding.Kind {

@@ -81,7 +81,7 @@ public record FaultWindow(
         effect,
         startEvent,
         stopEvent,
-        LegacyFaultEvents.infer(fault, detail, targets, effect));
+        FaultDetailParser.infer(fault, detail, targets, effect));
   }
 
   /** Returns whether the fault keeps some nodes down, and then starts them again. */

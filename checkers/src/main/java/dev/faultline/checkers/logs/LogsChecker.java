@@ -7,10 +7,9 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.StoredLabels;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.compat.LegacyExitReasons;
-import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -19,6 +18,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.migration.EarlierExitReasons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ public final class LogsChecker implements Checker {
 
   private static boolean isInvariantViolation(Phase exit) {
     return exit.value().members().get(Phase.SUBJECT) instanceof Json.Obj
-        || LegacyExitReasons.isInvariantViolation(Members.text(exit.value(), "reason"));
+        || EarlierExitReasons.isInvariantViolation(Members.text(exit.value(), "reason"));
   }
 
   private static Finding exitFinding(Phase phase, @Nullable Path logDirectory) {
@@ -193,7 +193,7 @@ public final class LogsChecker implements Checker {
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
     String reason = Members.text(phase.value(), "reason");
     About about = About.NOTHING.withWhich(reason).withNodes(node);
-    Optional<String> quoted = LegacyExitReasons.quotedLogMessage(reason);
+    Optional<String> quoted = EarlierExitReasons.quotedLogMessage(reason);
     if (quoted.isPresent()) {
       about = about.withWhich(quoted.get());
     } else if (ExitCause.of(reason) == ExitCause.UNRECORDED) {

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.compat.StoredLabels;
+import dev.faultline.checkers.StoredLabels;
 
 /** The violations of a store that numbers its changes with revisions, as etcd does. */
 public enum RevisionAnomaly implements Finding.Kind {

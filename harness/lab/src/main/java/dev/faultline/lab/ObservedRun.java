@@ -2,6 +2,7 @@ package dev.faultline.lab;
 
 import com.google.common.io.MoreFiles;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.StoredResultsException;
@@ -51,7 +52,7 @@ final class ObservedRun implements Closeable {
         openNewLogs();
         if (hasResults) {
           violationKinds =
-              FindingKind.allIn(
+              FindingKinds.allIn(
                       RunResults.read(directory.resultsJson()).checks().stream()
                           .map(RunResults.Check::result)
                           .toList())

@@ -11,6 +11,7 @@ import com.google.common.xml.XmlEscapers;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
 import java.io.ByteArrayInputStream;
@@ -403,7 +404,7 @@ class PublishedSecretsIT {
   }
 
   private static List<FindingKind> kindsIn(Path run) throws IOException {
-    return FindingKind.allIn(FinishedRun.read(new RunDirectory(run)).orElseThrow().results());
+    return FindingKinds.allIn(FinishedRun.read(new RunDirectory(run)).orElseThrow().results());
   }
 
   private static String randomText(Random random, int length) {

@@ -8,7 +8,7 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.run.report.Reanalysis;
 import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.compare.ComparedRun;
 import dev.faultline.results.compare.RunStatistics;
@@ -60,9 +60,9 @@ class StoredRunsTest {
                 RunResults.read(run.resolve("results.json")).checks().stream()
                     .map(RunResults.Check::result)
                     .toList();
-            assertThat(FindingKind.allIn(stored))
+            assertThat(FindingKinds.allIn(stored))
                 .isNotEmpty()
-                .isEqualTo(FindingKind.allIn(Reanalysis.of(run).results()));
+                .isEqualTo(FindingKinds.allIn(Reanalysis.of(run).results()));
           });
     }
   }

@@ -6,7 +6,7 @@ import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.story.NodeEventCollector;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -43,9 +43,9 @@ class ShrunkWorldsTest {
         ShrunkRuns.again(
             small.shown().candidate(),
             new NodeEventCollector(new RaftSystem().newNarrator().orElseThrow()));
-    assertThat(FindingKind.allIn(watched.results())).startsWith(small.found());
-    assertThat(FindingKind.allIn(watched.results()))
-        .isEqualTo(FindingKind.allIn(small.shown().results()));
+    assertThat(FindingKinds.allIn(watched.results())).startsWith(small.found());
+    assertThat(FindingKinds.allIn(watched.results()))
+        .isEqualTo(FindingKinds.allIn(small.shown().results()));
     assertThat(watched.history().size()).isEqualTo(small.shown().history().size());
   }
 }

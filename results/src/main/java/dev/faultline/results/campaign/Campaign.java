@@ -8,10 +8,9 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Property;
 import dev.faultline.results.ExitCode;
-import dev.faultline.results.FormerNames;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.SeriesEvidence;
-import dev.faultline.results.compat.StoredNames;
+import dev.faultline.results.migration.FormerNames;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.SeriesFinding;
 import java.io.IOException;
@@ -52,7 +51,7 @@ public record Campaign(
     int version,
     String name,
     @Nullable String seed,
-    @JsonProperty(value = StoredNames.FAULTLINE_VERSION, required = true) String faultlineVersion,
+    @JsonProperty(value = "faultline", required = true) String faultlineVersion,
     @Nullable String label,
     Instant started,
     @Nullable Instant ended,
@@ -83,9 +82,8 @@ public record Campaign(
    *     tested different builds
    */
   public record Inputs(
-      @JsonProperty(value = StoredNames.CONFIGURATION_CHECKSUM, required = true)
-          String configurationChecksum,
-      @JsonProperty(value = StoredNames.BUILD_CHECKSUM, required = true) String buildChecksum) {
+      @JsonProperty(value = "runs", required = true) String configurationChecksum,
+      @JsonProperty(value = "build", required = true) String buildChecksum) {
     static final Inputs MIXED = new Inputs("", "mixed");
   }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.migration.EarlierOptions;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Identity;
@@ -32,7 +31,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param replacedAttempts the inconclusive attempts with other seeds that preceded the outcome
  */
 public record CampaignCell(
-    @JsonProperty(value = StoredNames.CONFIGURATION, required = true) String configuration,
+    @JsonProperty(value = "place", required = true) String configuration,
     int repetition,
     String seed,
     @JsonDeserialize(converter = EarlierOptions.class) Map<String, String> options,
@@ -44,7 +43,7 @@ public record CampaignCell(
     List<String> faults,
     long expectedNanos,
     @Nullable RunOutcome outcome,
-    @JsonProperty(value = StoredNames.REPLACED_ATTEMPTS, isRequired = OptBoolean.FALSE)
+    @JsonProperty(value = "replaced", isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
         List<RunOutcome> replacedAttempts) {

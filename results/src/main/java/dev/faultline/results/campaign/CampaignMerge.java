@@ -1,9 +1,9 @@
 package dev.faultline.results.campaign;
 
-import dev.faultline.results.FormerNames;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.migration.FormerNames;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Observations;
 import java.io.IOException;

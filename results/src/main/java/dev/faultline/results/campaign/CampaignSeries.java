@@ -1,6 +1,7 @@
 package dev.faultline.results.campaign;
 
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.series.Assessment;
@@ -142,8 +143,8 @@ public final class CampaignSeries {
         .flatMap(each -> each.outcomes().stream())
         .flatMap(each -> each.kinds().stream())
         .forEach(kind ->
-            kind.legacyViolations().stream()
-                .map(name -> new FindingKind(kind.checker(), name))
+            FindingKinds.earlierNames(kind).stream()
+                .map(name -> FindingKinds.named(kind.checker(), name))
                 .filter(former -> !former.equals(kind))
                 .forEach(former -> renamed.putIfAbsent(former, kind)));
     current.outcomes().forEach(outcome -> outcome.kinds().forEach(renamed::remove));

@@ -12,6 +12,7 @@ import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.SeriesEvidence;
@@ -19,7 +20,6 @@ import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.compare.AnswerComparison;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.RunContext;
 import dev.faultline.results.text.ScreenStyle;
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 public record RunOutcome(
     String verdict,
     int exitCode,
-    @JsonProperty(value = StoredNames.HEADLINE, required = true) String headline,
+    @JsonProperty(value = "sentence", required = true) String headline,
     List<FindingKind> kinds,
     @Nullable String systemVersion,
     Instant started,
@@ -63,10 +63,8 @@ public record RunOutcome(
     OutcomeCounts operations,
     @Nullable Long recoveryNanos,
     @Nullable String directory,
-    @JsonProperty(value = StoredNames.REPRODUCE_COMMAND, required = true)
-        @Nullable String reproduceCommand,
-    @JsonProperty(value = StoredNames.TERMINAL_OUTPUT, required = true)
-        @Nullable String terminalOutput,
+    @JsonProperty(value = "again", required = true) @Nullable String reproduceCommand,
+    @JsonProperty(value = "screen", required = true) @Nullable String terminalOutput,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
@@ -98,7 +96,7 @@ public record RunOutcome(
         summary.verdict(),
         summary.exitCode(),
         run.headline(),
-        FindingKind.allIn(run.results()),
+        FindingKinds.allIn(run.results()),
         summary.deployment().systemVersion(),
         summary.started(),
         summary.durationNanos(),
@@ -142,7 +140,7 @@ public record RunOutcome(
             ? report.headline()
             : "Differs from " + answers.reference() + " in " + found.getFirst().summary(),
         found.stream()
-            .map(each -> new FindingKind(Identity.ANSWERS, each.summary() + " " + each.id()))
+            .map(each -> FindingKinds.named(Identity.ANSWERS, each.summary() + " " + each.id()))
             .toList(),
         null,
         started,

@@ -2,7 +2,6 @@ package dev.faultline.results.campaign;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.StoredResultsException;
-import dev.faultline.results.compat.StoredNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +21,7 @@ import java.util.stream.IntStream;
  * @param number the shard's number, from 1
  * @param shardCount the total number of shards
  */
-public record Shard(
-    int number, @JsonProperty(value = StoredNames.SHARD_COUNT, required = true) int shardCount) {
+public record Shard(int number, @JsonProperty(value = "of", required = true) int shardCount) {
 
   public static final Shard UNSHARDED = new Shard(1, 1);
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.compare.ServerMetrics.Quantile;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param former obsolete members of {@code compare.json}, which earlier releases filled in
  */
 public record ServerMetrics(
-    @JsonProperty(value = StoredNames.SCRAPES, required = true) int scrapes,
+    @JsonProperty(value = "answers", required = true) int scrapes,
     @Nullable Long leaderChanges,
     @Nullable Quantile walFsyncP99,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Long fsyncs,

@@ -3,7 +3,6 @@ package dev.faultline.results.compare;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.compare.ComparedRun.Checked;
 import dev.faultline.results.compare.RunStatistics.ConditionStatistics;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,11 +49,11 @@ import org.jspecify.annotations.Nullable;
 public record Slowdown(
     String system,
     String baseline,
-    @JsonProperty(value = StoredNames.METRIC, required = true) String metric,
+    @JsonProperty(value = "of", required = true) String metric,
     int rounds,
     @Nullable Double factor,
-    @JsonProperty(value = StoredNames.LOWER_BOUND, required = true) @Nullable Double lowerBound,
-    @JsonProperty(value = StoredNames.UPPER_BOUND, required = true) @Nullable Double upperBound) {
+    @JsonProperty(value = "least", required = true) @Nullable Double lowerBound,
+    @JsonProperty(value = "most", required = true) @Nullable Double upperBound) {
 
   /** The value of {@link #metric} for successful operations per second. */
   public static final String THROUGHPUT = "throughput";

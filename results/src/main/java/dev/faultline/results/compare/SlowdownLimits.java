@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
-import dev.faultline.results.compat.StoredNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -51,8 +50,8 @@ public record SlowdownLimits(Map<String, Double> maxFactors) {
    */
   public record Row(
       String system,
-      @JsonProperty(value = StoredNames.METRIC, required = true) String metric,
-      @JsonProperty(value = StoredNames.MAX_FACTOR, required = true) double maxFactor,
+      @JsonProperty(value = "of", required = true) String metric,
+      @JsonProperty(value = "most", required = true) double maxFactor,
       @Nullable Double factor,
       LimitOutcome outcome,
       @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)

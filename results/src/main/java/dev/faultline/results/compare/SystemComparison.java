@@ -10,7 +10,6 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.compare.ComparedRun.Checked;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +47,7 @@ public record SystemComparison(
         List<Slowdown> slowdowns,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<SlowdownLimits.Row> limits,
-    @JsonProperty(value = StoredNames.METRIC_RATIOS, isRequired = OptBoolean.FALSE)
+    @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<Slowdown> metricRatios,
     @JsonProperty(isRequired = OptBoolean.FALSE)

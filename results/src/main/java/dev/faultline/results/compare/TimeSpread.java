@@ -1,7 +1,6 @@
 package dev.faultline.results.compare;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TimeSpread(
     int count,
-    @JsonProperty(value = StoredNames.UNFINISHED, required = true) int unfinished,
+    @JsonProperty(value = "never", required = true) int unfinished,
     @Nullable Long minNanos,
     @Nullable Long medianNanos,
     @Nullable Long maxNanos) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.JsonFiles;
-import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,8 +84,8 @@ public record Explanation(
   public record Cause(
       String fault,
       String conclusion,
-      @JsonProperty(value = StoredNames.WITH_FAULT, required = true) FailureRate withFault,
-      @JsonProperty(value = StoredNames.WITHOUT_FAULT, required = true) FailureRate withoutFault,
+      @JsonProperty(value = "with", required = true) FailureRate withFault,
+      @JsonProperty(value = "without", required = true) FailureRate withoutFault,
       int otherViolations) {
 
     /** The conclusion for a fault that did the damage, although a later one might do it too. */

@@ -1,12 +1,10 @@
 package dev.faultline.results.migration;
 
-import java.util.stream.Collectors;
-
-import com.google.common.collect.ImmutableBiMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.databind.util.StdConverter;
 
 /**
@@ -21,7 +19,8 @@ public final class EarlierOptions extends StdConverter<Map<String, String>, Map<
   private static final String DISK_MODEL = "disk-model";
 
   /** From the original name to the current one. */
-  private static final Map<String, String> KEYS = Map.of(
+  private static final Map<String, String> KEYS =
+      Map.of(
           "for", "fault-duration",
           "bookmarks", "progress-requests",
           "sleepers", "stalled-holders");

@@ -1,8 +1,9 @@
 package dev.faultline.results.series;
 
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.FormerNames;
-import dev.faultline.results.NameChecksum;
+import dev.faultline.results.FindingKinds;
+import dev.faultline.results.migration.FormerNames;
+import dev.faultline.results.migration.NameChecksum;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -59,7 +60,7 @@ public record Identity(String system, String workload, FindingKind kind) {
    */
   public Optional<String> broadAcceptanceWarning(Set<String> acceptedIds) {
     boolean isPrecise =
-        names(name -> new FindingKind(kind.checker(), name).equals(kind))
+        names(name -> FindingKinds.named(kind.checker(), name).equals(kind))
             .anyMatch(acceptedIds::contains);
     return acceptedAs(acceptedIds)
         .filter(unused -> !isPrecise)
@@ -96,7 +97,7 @@ public record Identity(String system, String workload, FindingKind kind) {
   private Stream<String> names(Predicate<String> violationFilter) {
     return Stream.concat(
         Stream.of(shortName()),
-        Stream.concat(Stream.of(kind.violation()), kind.legacyViolations().stream())
+        Stream.concat(Stream.of(kind.violation()), FindingKinds.earlierNames(kind).stream())
             .filter(violationFilter)
             .flatMap(violation ->
                 Stream.of(withoutVersion(system), system)

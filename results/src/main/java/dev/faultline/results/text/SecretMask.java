@@ -3,7 +3,6 @@ package dev.faultline.results.text;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.logs.CrashMessage;
-import dev.faultline.results.compat.MessageMask;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

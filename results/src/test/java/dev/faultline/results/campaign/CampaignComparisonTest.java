@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.series.SeriesFinding;
 import dev.faultline.results.series.SeriesFinding.Status;
@@ -27,7 +28,7 @@ class CampaignComparisonTest {
   void aFindingThatAnEarlierReleaseKeptIsKnownAndAccepted() {
     RunOutcome kept =
         broken(
-            new FindingKind(
+            FindingKinds.named(
                 "linearizable", "process # read # at #, # after write # had been acknowledged"));
     StoredCampaign before = night(0, kept, kept, kept, kept);
     StoredCampaign still = night(1, broken(new FindingKind("linearizable", "stale-read")));

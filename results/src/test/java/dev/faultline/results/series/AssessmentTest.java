@@ -2,7 +2,7 @@ package dev.faultline.results.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.time.Instant;
 import java.util.Collections;
@@ -283,7 +283,7 @@ class AssessmentTest {
   }
 
   private static Identity symptom(String kind) {
-    return new Identity("system", "register", FindingKind.parse(kind));
+    return new Identity("system", "register", FindingKinds.parse(kind));
   }
 
   private List<Status> endNight(String build) {

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.compat.StoredLabels;
+import dev.faultline.checkers.StoredLabels;
 
 /** The ways in which the operations on one object can violate linearizability. */
 public enum ObjectAnomaly implements Finding.Kind {

@@ -25,6 +25,7 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ResultScreen;
@@ -195,7 +196,7 @@ final class ConfirmCommand extends FaultlineCommand {
 
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
-    FindingKind kind = FindingKind.allIn(finding.report().results()).getFirst();
+    FindingKind kind = FindingKinds.allIn(finding.report().results()).getFirst();
     Workers workers = Workers.perCore(output::note);
     Confirmation confirmation =
         new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
@@ -353,7 +354,8 @@ final class ConfirmCommand extends FaultlineCommand {
   private static void listViolations(Tally buildTally, ResultScreen screen) {
     buildTally
         .violations()
-        .forEach((kind, count) -> screen.text("", count + " × " + FindingKind.parse(kind).title()));
+        .forEach(
+            (kind, count) -> screen.text("", count + " × " + FindingKinds.parse(kind).title()));
   }
 
   private static String renderScreen(

@@ -30,7 +30,7 @@ import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
 import dev.faultline.results.ExitCode;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.OutputFile;
@@ -241,7 +241,7 @@ record HuntReport(
     // The run's own headline may be about an accepted or already reported violation.
     boolean isHeadline =
         checked.stream()
-            .flatMap(run -> FindingKind.allIn(run.results()).stream().limit(1))
+            .flatMap(run -> FindingKinds.allIn(run.results()).stream().limit(1))
             .allMatch(first -> first.toString().equals(finding.kind()));
     if (!isHeadline) {
       addLabelled(details, "listed as", finding.summary());

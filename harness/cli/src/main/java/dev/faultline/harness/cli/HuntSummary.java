@@ -6,7 +6,6 @@ import com.google.common.collect.Maps;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.DiskLosses;
-import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.doctor.Omission;
 import dev.faultline.harness.doctor.Omissions;
 import dev.faultline.harness.hunt.ExercisedCounts;
@@ -73,7 +72,7 @@ record HuntSummary(
       List<String> ids,
       String summary,
       long runs,
-      @JsonProperty(HuntMembers.REPRODUCE_COMMANDS) List<String> reproduceCommands,
+      @JsonProperty("again") List<String> reproduceCommands,
       @Nullable String directory,
       @Nullable String report,
       @Nullable Disk disk) {}
@@ -119,7 +118,7 @@ record HuntSummary(
       long invalidRuns,
       long unknownRuns,
       long operations,
-      @JsonProperty(HuntMembers.ELAPSED_MILLIS) long elapsedMillis,
+      @JsonProperty("huntedMillis") long elapsedMillis,
       long simulatedMillis,
       ExercisedCounts exercised,
       SeriesEvidence evidence,

@@ -15,6 +15,7 @@ import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.harness.vary.Variation;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -303,7 +304,7 @@ public final class Confirmation {
             && !RunProperties.of(outcome.results()).isReplaceable();
       }
       return build.isNewBuild
-          && FindingKind.allIn(outcome.results()).stream()
+          && FindingKinds.allIn(outcome.results()).stream()
               .anyMatch(kind -> !rates.newBuild().violations().containsKey(kind.toString()));
     }
 

@@ -21,6 +21,7 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.series.FixEvidence;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ final class Evidence {
         .add(
             new ObservedRun(
                 verdictAbout(finding, run.verdict(), run.results()),
-                FindingKind.allIn(run.results()),
+                FindingKinds.allIn(run.results()),
                 Stream.concat(
                         effectiveSteps(run, run.history().size()).stream(),
                         run.candidate().plan().steps().stream()

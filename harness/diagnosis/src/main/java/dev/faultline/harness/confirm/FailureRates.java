@@ -9,6 +9,7 @@ import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.explain.FailureRate;
 import dev.faultline.results.series.FixEvidence;
 import dev.faultline.results.series.Rate;
@@ -157,16 +158,16 @@ public record FailureRates(
   Optional<FindingKind> newViolation() {
     return newViolationCountsByKind()
         .max(Map.Entry.comparingByValue())
-        .map(kind -> FindingKind.parse(kind.getKey()));
+        .map(kind -> FindingKinds.parse(kind.getKey()));
   }
 
   private Stream<Map.Entry<String, Integer>> newViolationCountsByKind() {
     List<FindingKind> old =
         oldBuild.orElse(Tally.EMPTY).violations().keySet().stream()
-            .map(FindingKind::parse)
+            .map(FindingKinds::parse)
             .toList();
     return newBuild.violations().entrySet().stream()
-        .filter(kind -> old.stream().noneMatch(FindingKind.parse(kind.getKey())::resembles));
+        .filter(kind -> old.stream().noneMatch(FindingKinds.parse(kind.getKey())::resembles));
   }
 
   /** Returns why a fix that is not refuted is not confirmed either; empty if it is confirmed. */

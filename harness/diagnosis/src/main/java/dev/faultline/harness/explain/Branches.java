@@ -8,7 +8,7 @@ import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.harness.vary.Variation;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.explain.FailureRate;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -83,7 +83,7 @@ final class Branches implements Variation {
 
   void recordOutcome(boolean reproducedViolation, RunOutcome outcome) {
     tally =
-        tally.plus(reproducedViolation, outcome.verdict(), FindingKind.allIn(outcome.results()));
+        tally.plus(reproducedViolation, outcome.verdict(), FindingKinds.allIn(outcome.results()));
   }
 
   FailureRate rate() {

@@ -6,6 +6,7 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.PowerFailure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,7 +75,7 @@ public final class FindingMatcher {
    * Unlike {@link #matches}, this ignores the faults, so it can test whether they are necessary.
    */
   public boolean hasSymptom(List<CheckResult> results) {
-    return FindingKind.allIn(results).stream().anyMatch(original.kind()::matches);
+    return FindingKinds.allIn(results).stream().anyMatch(original.kind()::matches);
   }
 
   private static String impossibleOperationName(Violation violation) {

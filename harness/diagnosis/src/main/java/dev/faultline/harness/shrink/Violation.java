@@ -7,6 +7,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.OperationText;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +24,7 @@ public record Violation(History history, FindingKind kind, Finding finding) {
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .findFirst()
         .map(result ->
-            new Violation(history, FindingKind.of(result), firstViolationOrSummary(result)));
+            new Violation(history, FindingKinds.of(result), firstViolationOrSummary(result)));
   }
 
   private static Finding firstViolationOrSummary(CheckResult result) {

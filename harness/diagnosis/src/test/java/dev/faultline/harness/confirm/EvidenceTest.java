@@ -9,7 +9,7 @@ import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.PlanJson;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ class EvidenceTest {
             List.of(Property.notShown("progress", Cause.RARE, "progress was not required")));
 
     Verdict verdict =
-        Evidence.verdictAbout(FindingKind.parse(kind), Verdict.valid(), List.of(recovery));
+        Evidence.verdictAbout(FindingKinds.parse(kind), Verdict.valid(), List.of(recovery));
 
     assertThat(verdict instanceof Verdict.Valid).isEqualTo(isPass);
   }

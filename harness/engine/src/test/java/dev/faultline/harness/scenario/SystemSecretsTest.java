@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.harness.system.file.SystemFile;
-import dev.faultline.results.FindingKind;
-import dev.faultline.results.FormerNames;
+import dev.faultline.results.FindingKinds;
+import dev.faultline.results.migration.FormerNames;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.text.SecretMask;
 import java.io.IOException;
@@ -157,7 +157,7 @@ class SystemSecretsTest {
     String current = "F-" + crc("shop\nany\nlogs\n" + prefix + "{secret}");
     Map<String, String> accepted = FormerNames.withCurrentIds(Map.of(former, "known"));
 
-    Identity masked = new Identity("shop", "set", new FindingKind("logs", stored));
+    Identity masked = new Identity("shop", "set", FindingKinds.named("logs", stored));
 
     assertThat(masked.kind()).hasToString("logs: " + prefix + "{secret}");
     assertThat(masked.acceptedAs(accepted.keySet())).contains(current);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.shrink.StoredFinding;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -150,8 +150,8 @@ class CombinationsIT {
       throws IOException {
     StoredFinding before = StoredFinding.read(original.path());
     StoredFinding after = StoredFinding.read(reduced.path());
-    assertThat(FindingKind.allIn(after.report().results()))
-        .anyMatch(FindingKind.allIn(before.report().results()).getFirst()::resembles);
+    assertThat(FindingKinds.allIn(after.report().results()))
+        .anyMatch(FindingKinds.allIn(before.report().results()).getFirst()::resembles);
     assertThat(after.scenario().cluster().nodeNames())
         .isSubsetOf(before.scenario().cluster().nodeNames());
     if (cell.row().needsRestart()) {

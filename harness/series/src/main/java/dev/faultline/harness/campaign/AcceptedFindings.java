@@ -2,7 +2,7 @@ package dev.faultline.harness.campaign;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.results.FormerNames;
+import dev.faultline.results.migration.FormerNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

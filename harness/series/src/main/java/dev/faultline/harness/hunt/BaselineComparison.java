@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
    *     hunt ended first
    */
   HuntedRun compare(HuntedRun run, GivenOptions hunted) throws IOException, EnvironmentException {
-    FindingKind kind = FindingKind.parse(run.kind());
+    FindingKind kind = FindingKinds.parse(run.kind());
     // --program and --image name the hunted build.
     GivenOptions other =
         hunted
@@ -52,7 +53,7 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
     }
     String outcome =
         sameSeed instanceof SimulationResult.Checked checked
-                && FindingKind.allIn(checked.run().results()).contains(kind)
+                && FindingKinds.allIn(checked.run().results()).contains(kind)
             ? "not a regression: " + baseline + " has the same violation with this seed"
             : compareVariations(kind, hunted, other.without(ClusterSettings.PROGRAM));
     if (run.storedDirectory().isPresent()) {

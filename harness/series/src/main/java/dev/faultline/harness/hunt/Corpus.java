@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.Seed;
-import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -84,9 +83,9 @@ public final class Corpus {
   Corpus(
       @JsonProperty(value = "reached", isRequired = OptBoolean.FALSE)
           @Nullable Collection<String> reachedPairs,
-      @JsonProperty(value = HuntMembers.CORPUS_CLOSEST_APPROACHES, isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = "leadsNearest", isRequired = OptBoolean.FALSE)
           @Nullable Map<String, GuidanceValue> closestApproaches,
-      @JsonProperty(value = HuntMembers.CORPUS_ENTRIES, isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = "leads", isRequired = OptBoolean.FALSE)
           @Nullable Collection<CorpusEntry> entries) {
     this.reachedPairs = reachedPairs == null ? new TreeSet<>() : new TreeSet<>(reachedPairs);
     this.closestApproaches =
@@ -188,13 +187,13 @@ public final class Corpus {
    * Returns, for each numeric assertion, the closest that any run in the current block came to its
    * target.
    */
-  @JsonProperty(HuntMembers.CORPUS_CLOSEST_APPROACHES)
+  @JsonProperty("leadsNearest")
   SortedMap<String, GuidanceValue> closestApproaches() {
     return Collections.unmodifiableSortedMap(closestApproaches);
   }
 
   /** Returns the entries from which later runs may still branch, oldest first. */
-  @JsonProperty(HuntMembers.CORPUS_ENTRIES)
+  @JsonProperty("leads")
   Collection<CorpusEntry> activeEntries() {
     return Collections.unmodifiableCollection(entries);
   }

@@ -21,6 +21,7 @@ import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.plan.FailpointText;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -155,7 +156,7 @@ final class CrashPointSearch {
             .filter(sync -> sync.isAmong(run.run().sites()))
             .isPresent();
     // Accepted violations count too, so that accepting one does not change the runs.
-    List<FindingKind> kinds = FindingKind.allIn(run.run().results());
+    List<FindingKind> kinds = FindingKinds.allIn(run.run().results());
     if (kinds.isEmpty() || !run.isIndependent()) {
       return;
     }

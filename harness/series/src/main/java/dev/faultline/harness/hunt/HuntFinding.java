@@ -8,10 +8,9 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FileSystemType;
-import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.StoredOptions;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,16 +47,14 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  */
 public record HuntFinding(
     String kind,
-    @JsonProperty(HuntMembers.INVALID) boolean isViolation,
+    @JsonProperty("broken") boolean isViolation,
     String summary,
     @JsonProperty("run") long number,
     @JsonDeserialize(converter = StoredOptions.class) SequencedMap<ScenarioKey<?>, String> options,
     long events,
     long runs,
-    @JsonProperty(value = HuntMembers.STORED_DIRECTORY, isRequired = OptBoolean.FALSE)
-        @Nullable String storedDirectory,
-    @JsonProperty(value = HuntMembers.BASELINE_OUTCOME, isRequired = OptBoolean.FALSE)
-        @Nullable String baselineOutcome,
+    @JsonProperty(value = "kept", isRequired = OptBoolean.FALSE) @Nullable String storedDirectory,
+    @JsonProperty(value = "beside", isRequired = OptBoolean.FALSE) @Nullable String baselineOutcome,
     @JsonProperty(value = "others", isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<OtherRun> otherRuns,
@@ -98,7 +95,7 @@ public record HuntFinding(
   }
 
   public HuntFinding {
-    kind = FindingKind.parse(kind).toString(); // Earlier versions stored a sentence here.
+    kind = FindingKinds.parse(kind).toString(); // Earlier versions stored a sentence here.
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
     otherRuns = List.copyOf(otherRuns);
     fileSystems = List.copyOf(fileSystems);

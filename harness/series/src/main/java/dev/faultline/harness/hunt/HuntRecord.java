@@ -11,16 +11,15 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.results.FormerNames;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.migration.FormerNames;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,13 +58,13 @@ public final class HuntRecord {
    *     SeriesEvidence#inconclusive inconclusive} ones
    */
   public record Totals(
-      @JsonProperty(HuntMembers.ELAPSED_MILLIS) long elapsedMillis,
-      @JsonProperty(HuntMembers.LAST_RUN) long lastRunNumber,
+      @JsonProperty("huntedMillis") long elapsedMillis,
+      @JsonProperty("last") long lastRunNumber,
       long runs,
       long operations,
       long simulatedMillis,
-      @JsonProperty(HuntMembers.INVALID) long invalidRuns,
-      @JsonProperty(HuntMembers.UNKNOWN_RUNS) long unknownRuns) {
+      @JsonProperty("broken") long invalidRuns,
+      @JsonProperty("undecided") long unknownRuns) {
 
     private static Totals of(HuntedRun run) {
       Verdict verdict = run.run().verdict();
@@ -180,13 +179,12 @@ public final class HuntRecord {
   @JsonCreator
   HuntRecord(
       @JsonUnwrapped Totals totals,
-      @JsonProperty(HuntMembers.COVERAGE_POINTS) Map<String, Long> coveragePoints,
-      @JsonProperty(value = HuntMembers.CLOSEST_APPROACHES, isRequired = OptBoolean.FALSE)
+      @JsonProperty("moments") Map<String, Long> coveragePoints,
+      @JsonProperty(value = "nearest", isRequired = OptBoolean.FALSE)
           @Nullable Map<String, GuidanceValue> closestApproaches,
       @JsonProperty("findings") Collection<HuntFinding> findings,
-      @JsonProperty(value = HuntMembers.METRICS, isRequired = OptBoolean.FALSE)
-          @Nullable HuntMetrics metrics,
-      @JsonProperty(value = HuntMembers.BASELINE_METRICS, isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntMetrics metrics,
+      @JsonProperty(value = "earlierFigures", isRequired = OptBoolean.FALSE)
           @Nullable HuntMetrics baselineMetrics) {
     this.metrics = metrics == null ? new HuntMetrics() : metrics;
     this.baselineMetrics = baselineMetrics;
@@ -386,13 +384,13 @@ public final class HuntRecord {
    * Returns the number of runs that reached each coverage point. An unreached point is included
    * only if it is an assertion in the system's own code.
    */
-  @JsonProperty(HuntMembers.COVERAGE_POINTS)
+  @JsonProperty("moments")
   public SortedMap<String, Long> coveragePoints() {
     return Collections.unmodifiableSortedMap(coveragePoints);
   }
 
   /** Returns, for each numeric assertion, the closest that any run came to its target. */
-  @JsonProperty(HuntMembers.CLOSEST_APPROACHES)
+  @JsonProperty("nearest")
   public SortedMap<String, GuidanceValue> closestApproaches() {
     return Collections.unmodifiableSortedMap(closestApproaches);
   }
@@ -553,13 +551,13 @@ public final class HuntRecord {
   }
 
   /** Returns the performance metrics of the runs. */
-  @JsonProperty(HuntMembers.METRICS)
+  @JsonProperty("figures")
   public HuntMetrics metrics() {
     return metrics;
   }
 
   /** Returns the baseline metrics from an earlier hunt; null if there are none. */
-  @JsonProperty(HuntMembers.BASELINE_METRICS)
+  @JsonProperty("earlierFigures")
   public @Nullable HuntMetrics baselineMetrics() {
     return baselineMetrics;
   }

@@ -17,6 +17,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.series.Identity;
 import java.nio.file.Path;
@@ -298,7 +299,7 @@ public record HuntedRun(
 
     // A summary describes the checker's first violation, which may be an accepted one.
     return unacceptedKind()
-        .filter(kind -> !kind.equals(FindingKind.of(result)))
+        .filter(kind -> !kind.equals(FindingKinds.of(result)))
         .map(FindingKind::title)
         .orElse(result.summary());
   }
@@ -313,7 +314,7 @@ public record HuntedRun(
    * types of writes. Two runs with the same kind most likely show the same bug.
    */
   public String kind() {
-    return unacceptedKind().orElseGet(() -> FindingKind.of(worstResult())).toString();
+    return unacceptedKind().orElseGet(() -> FindingKinds.of(worstResult())).toString();
   }
 
   private Optional<FindingKind> unacceptedKind() {
@@ -332,7 +333,7 @@ public record HuntedRun(
     return run.results().stream()
         .filter(result -> result.verdict().getClass() == run.verdict().getClass())
         .filter(result ->
-            unacceptedKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))
+            unacceptedKind().stream().allMatch(FindingKinds.allIn(List.of(result))::contains))
         .findFirst()
         .orElseGet(() ->
             run.results().stream()

@@ -3,6 +3,7 @@ package dev.faultline.harness.hunt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.series.Identity;
 import java.util.List;
 import java.util.Set;
@@ -19,10 +20,10 @@ class TriageTest {
 
   private static String reportedAs(List<String> earlier, String... violations) {
     Set<FindingKind> reported =
-        earlier.stream().map(FindingKind::parse).collect(Collectors.toSet());
+        earlier.stream().map(FindingKinds::parse).collect(Collectors.toSet());
     List<Identity> identities =
         Stream.of(violations)
-            .map(kind -> new Identity("etcd", "watch", FindingKind.parse(kind)))
+            .map(kind -> new Identity("etcd", "watch", FindingKinds.parse(kind)))
             .toList();
     return new Triage(identities, List.of(), List.of(), identities)
         .preferringNew(reported)

@@ -4,7 +4,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.model.SystemDescription;
-import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import dev.faultline.results.series.Identity;
 import java.util.List;
 
@@ -27,7 +27,7 @@ public final class SystemNames {
                 ? file.baseName()
                 : scenario.cluster().system())
             + deviation(scenario);
-    return FindingKind.allIn(results).stream()
+    return FindingKinds.allIn(results).stream()
         .map(kind -> new Identity(system, scenario.workload(), kind))
         .toList();
   }

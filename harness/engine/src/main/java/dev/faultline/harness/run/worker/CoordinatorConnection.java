@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
-import dev.faultline.results.FormerNames;
+import dev.faultline.results.migration.FormerNames;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -5,7 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
-import dev.faultline.results.FormerNames;
+import dev.faultline.results.migration.FormerNames;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;

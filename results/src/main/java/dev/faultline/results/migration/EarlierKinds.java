@@ -1,8 +1,9 @@
-package dev.faultline.results.compat;
+package dev.faultline.results.migration;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.results.text.MessageMask;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  *
  * <p>Findings of custom checkers that define no kinds are still named in this way.
  */
-public final class LegacyKinds {
+public final class EarlierKinds {
 
   /**
    * Matches a message about a node's crash, invariant violation or internal error, and captures the
@@ -71,7 +72,7 @@ public final class LegacyKinds {
     loadLegacyMessages();
   }
 
-  private LegacyKinds() {}
+  private EarlierKinds() {}
 
   private static void loadLegacyMessages() {
     List<String> kinds = List.of();
@@ -96,7 +97,7 @@ public final class LegacyKinds {
   }
 
   private static List<String> resourceLines() {
-    try (InputStream file = LegacyKinds.class.getResourceAsStream("earlier-kinds.txt")) {
+    try (InputStream file = EarlierKinds.class.getResourceAsStream("earlier-kinds.txt")) {
       return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("//"))
@@ -180,6 +181,22 @@ public final class LegacyKinds {
     return text.substring(0, text.length() - 1);
   }
 
+  /**
+   * Derives a name from the summary of a result without findings. A failed start keeps the wording
+   * from which its identifier was first computed.
+   */
+  public static String deriveName(CheckResult result) {
+    return deriveName(
+        result
+            .summary()
+            .replace("exited during startup with code", "ended at once, exit code")
+            .replaceAll("Its log in (.*?) is empty\\.", "It wrote nothing to its log in $1.")
+            .replace("The same seed reproduces this failure.", "The same seed does the same again.")
+            .replace(
+                "If the cluster needs more time to start, raise --start-timeout.",
+                "If it only needs longer, give it more with --start-timeout."));
+  }
+
   /** Derives a name from the message of a finding that has no kind. */
   public static String deriveName(CheckResult result, Finding finding) {
     String claim = finding.claim();
@@ -196,7 +213,7 @@ public final class LegacyKinds {
   }
 
   /** Derives a name from {@code message} by removing the details that vary between runs. */
-  public static String deriveName(String message) {
+  private static String deriveName(String message) {
     Matcher node = NODE_FAILURE.matcher(message);
     String match =
         node.find()

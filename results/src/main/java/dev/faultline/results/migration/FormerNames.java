@@ -1,4 +1,4 @@
-package dev.faultline.results;
+package dev.faultline.results.migration;
 
 import dev.faultline.results.text.SecretMask;
 import java.util.AbstractMap;

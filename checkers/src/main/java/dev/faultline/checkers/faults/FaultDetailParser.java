@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Supports fault events without {@link FaultAttributes}: those of earlier releases and of other
  * tools. No other class parses an event's {@code detail}. New kinds of fault do not belong here.
  */
-public final class LegacyFaultEvents {
+public final class FaultDetailParser {
 
   /** The format of earlier releases: {@code VARIANT TARGETS[; other end PEERS][: DESCRIPTION]}. */
   private static final Pattern DETAIL =
@@ -21,7 +21,7 @@ public final class LegacyFaultEvents {
           "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint lost-reply failed-call slow-call call-crash"
               .split(" "));
 
-  private LegacyFaultEvents() {}
+  private FaultDetailParser() {}
 
   /** Infers the attributes of a fault from the members that every fault event has. */
   static FaultAttributes infer(

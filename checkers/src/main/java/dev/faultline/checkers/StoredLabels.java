@@ -1,4 +1,4 @@
-package dev.faultline.checkers.compat;
+package dev.faultline.checkers;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package dev.faultline.checkers.compat;
+package dev.faultline.checkers.migration;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
  * Interprets the reasons for a node's exit in histories of earlier releases, which recorded only a
  * sentence.
  */
-public final class LegacyExitReasons {
+public final class EarlierExitReasons {
 
   private static final Pattern INVARIANT_VIOLATION =
       Pattern.compile("(?!\\S+(?:Exception|Error)\\b).*, but .*", Pattern.DOTALL);
   private static final String AFTER_POWER_LOSS = "it had lost its power before; ";
 
-  private LegacyExitReasons() {}
+  private EarlierExitReasons() {}
 
   /**
    * Returns whether {@code reason} has the form in which the simulator reported a violated

@@ -1,4 +1,4 @@
-package dev.faultline.results.compat;
+package dev.faultline.results.text;
 
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;

@@ -1,4 +1,4 @@
-package dev.faultline.results;
+package dev.faultline.results.migration;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -67,7 +67,7 @@ public record NameChecksum(int crc, int sizeBytes) {
         generalized.sizeBytes);
   }
 
-  static boolean isSealed(String name) {
+  public static boolean isSealed(String name) {
     return name.endsWith("}") && SEAL.matcher(name).find();
   }
 
