@@ -48,6 +48,9 @@ public interface FaultLog {
    */
   void stopped(FaultRecord fault);
 
+  /** Called when {@code node} is down, and is about to start again. */
+  default void restarting(String node) {}
+
   /** Called when everything that fault {@code id} affected has been observed to work again. */
   default void healed(String id) {}
 

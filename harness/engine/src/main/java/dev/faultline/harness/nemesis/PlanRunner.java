@@ -3,6 +3,8 @@ package dev.faultline.harness.nemesis;
 import static java.util.Objects.requireNonNull;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
@@ -21,6 +23,7 @@ import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.workloads.client.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -119,11 +121,6 @@ public final class PlanRunner {
   /** Returns the state of the failpoints that take turns. */
   public CrashChecks crashChecks() {
     return crashChecks;
-  }
-
-  /** Sets the listener that is called on the loop with each node that is about to restart. */
-  public void onRestart(Consumer<String> listener) {
-    context.onRestart = listener;
   }
 
   /**
@@ -355,6 +352,21 @@ public final class PlanRunner {
   /** Runs {@code startReads} shortly before each timed fault that can restart a node. */
   public void announceRestarts(Runnable startReads) {
     readsBeforeEachRestart = startReads;
+  }
+
+  /**
+   * Counts an operation of the workload for the steps that wait for it. Must be called on the loop.
+   */
+  public void observe(FinishedOperation finished) {
+    boolean isRead = finished.operation().isReadOnly();
+    if (isRead && finished.wasServed()) {
+      crashChecks.readServed();
+    }
+    if (finished.outcome() instanceof Outcome.Ok && !isRead) {
+      writeAcknowledged();
+    } else if (finished.outcome() instanceof Outcome.Ok read && !Json.NULL.equals(read.value())) {
+      restarts.valueRead();
+    }
   }
 
   /** Counts a client write that the system has acknowledged. Must be called on the loop. */

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The services and the state that all steps of a plan share. Confined to the event loop. */
 final class StepContext {
@@ -37,9 +36,6 @@ final class StepContext {
   /** When a fault last started or stopped. */
   long lastChangeNanos;
 
-  /** Called with each node that is about to restart. */
-  Consumer<String> onRestart = node -> {};
-
   StepContext(ClusterAccess access, FaultLog log, RestartSettings settings, Runnable onStepEnd) {
     this.access = access;
     this.log = log;
@@ -52,7 +48,7 @@ final class StepContext {
         new NodeActuator.Listener() {
           @Override
           public void restarting(String node) {
-            onRestart.accept(node);
+            log.restarting(node);
           }
 
           @Override

@@ -14,6 +14,7 @@ import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.events.FaultReporter;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.ClusterWatch;
 import dev.faultline.harness.run.health.SetupRunner;
 import dev.faultline.harness.run.health.Supervisor;
@@ -74,10 +75,10 @@ public final class InteractiveCluster implements AutoCloseable {
   private final ManagedCluster cluster;
   private final List<NodeExit> exits = new CopyOnWriteArrayList<>();
   private final CompletableFuture<NodeExit> firstExit = new CompletableFuture<>();
-  private final FaultReporter log;
+  private final FaultReporter reporter;
   private final CustomFaults customFaults;
   private final RestartSetup setup;
-  private final Supervisor supervisor;
+
   private final ClusterWatch restartWatch;
   private final FaultGenerator faultGenerator;
   private volatile PlanRunner nemesis;
@@ -103,14 +104,9 @@ public final class InteractiveCluster implements AutoCloseable {
       environment.close();
       throw e;
     }
-    this.log =
-        new FaultReporter(
-            environment.scheduler(),
-            recorder,
-            environment::recordInLedger,
-            unused -> {},
-            FaultReporter.Listener.NONE,
-            cluster.roles());
+    RunLog log = new RunLog(environment.scheduler(), recorder);
+    this.reporter =
+        new FaultReporter(log, environment::recordInLedger, cluster.roles(), Optional.empty());
     this.customFaults =
         request.customFaults(environment.scheduler(), cluster, environment::recordInLedger);
     // These need a plan: its run decides which nodes may refuse to start.
@@ -124,15 +120,9 @@ public final class InteractiveCluster implements AutoCloseable {
             new SupportedFaults(cluster.roles(), capabilities, customFaults.offers()));
     Scheduler scheduler = environment.scheduler();
     this.restartWatch = new ClusterWatch(scheduler, cluster);
-    this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, restartWatch));
-    this.supervisor =
-        new Supervisor(
-            request.restartStages(),
-            scheduler,
-            cluster,
-            restartWatch,
-            this::activeFaults,
-            unused -> {});
+    var unused =
+        new Supervisor(request.restartStages(), log, cluster, restartWatch, this::activeFaults);
+    this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, restartWatch), log);
     this.nemesis = newPlanRunner();
   }
 
@@ -185,13 +175,8 @@ public final class InteractiveCluster implements AutoCloseable {
   }
 
   private PlanRunner newPlanRunner() {
-    PlanRunner runner =
-        new PlanRunner(environment.scheduler(), cluster, customFaults, FaultPlan.EMPTY, log);
-    runner.onRestart(node -> {
-      supervisor.restarting(node);
-      setup.restarted(node);
-    });
-    return runner;
+    return new PlanRunner(
+        environment.scheduler(), cluster, customFaults, FaultPlan.EMPTY, reporter);
   }
 
   public List<String> nodes() {

@@ -3,9 +3,8 @@ package dev.faultline.harness.run.events;
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.assertions.AssertionReader;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.BlockingTasks;
-import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.RunEvent.Asserted;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,10 +24,9 @@ public final class AssertionPoller {
   private static final int FILES_PER_INTERVAL = 500;
 
   private final Map<String, Path> assertionFilesByProgram;
-  private final Scheduler scheduler;
+
   private final BlockingTasks blocking;
-  private final Recorder recorder;
-  private final RunListener listener;
+  private final RunLog log;
   private final AssertionReader reader = new AssertionReader();
   private CompletionStage<Void> lastPoll = CompletableFuture.completedFuture(null);
   private boolean isFirstPoll = true;
@@ -41,23 +39,19 @@ public final class AssertionPoller {
    *     program name
    */
   public AssertionPoller(
-      Map<String, Path> assertionFilesByProgram,
-      Scheduler scheduler,
-      BlockingTasks blocking,
-      Recorder recorder,
-      RunListener listener) {
+      Map<String, Path> assertionFilesByProgram, BlockingTasks blocking, RunLog log) {
     this.assertionFilesByProgram = assertionFilesByProgram;
-    this.scheduler = scheduler;
+
     this.blocking = blocking;
-    this.recorder = recorder;
-    this.listener = listener;
+    this.log = log;
   }
 
   /** Reads the files now, and then periodically until {@link #end} is called. */
   public void begin() {
     if (!assertionFilesByProgram.isEmpty() && !isStopped) {
       lastPoll = poll();
-      lastPoll.whenComplete((unused, unused2) -> scheduler.after(intervalNanos(), this::begin));
+      lastPoll.whenComplete(
+          (unused, unused2) -> log.scheduler().after(intervalNanos(), this::begin));
     }
   }
 
@@ -86,21 +80,16 @@ public final class AssertionPoller {
             isLast
                 ? reader.readRemaining(assertionFilesByProgram)
                 : reader.readNew(assertionFilesByProgram))
-        .thenAccept(this::recordAndReportFailures);
+        .thenAccept(this::append);
   }
 
-  private void recordAndReportFailures(List<Assertion> reports) {
+  private void append(List<Assertion> reports) {
     for (Assertion assertion : reports) {
       if (assertion.outcome() == Assertion.Outcome.SETUP_COMPLETE
           && (isFirstPoll || assertion.node().equals(CommandFiles.NAME))) {
         continue; // It is recorded only if a node or service sent it after the run had begun.
       }
-      recorder.record(NemesisEvents.assertion(scheduler.nowNanos(), assertion));
-      if (assertion.outcome() == Assertion.Outcome.FAILED) {
-        listener.event(
-            Duration.ofNanos(scheduler.nowNanos()),
-            "assertion '" + assertion.message() + "' failed on " + assertion.node());
-      }
+      log.append(new Asserted(assertion));
     }
     isFirstPoll = false;
   }

@@ -1,15 +1,23 @@
 package dev.faultline.harness.run.events;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.interpreter.FinishedOperation;
-import dev.faultline.harness.interpreter.Recorder;
-import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.run.events.RunEvent.Corrupted;
+import dev.faultline.harness.run.events.RunEvent.FaultFailed;
+import dev.faultline.harness.run.events.RunEvent.FaultStarted;
+import dev.faultline.harness.run.events.RunEvent.FaultStopped;
+import dev.faultline.harness.run.events.RunEvent.FoundDown;
+import dev.faultline.harness.run.events.RunEvent.Restarting;
+import dev.faultline.harness.run.events.RunEvent.StopRequested;
+import dev.faultline.harness.run.events.RunEvent.VersionChanged;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Roles;
@@ -28,64 +36,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Records the faults of a run in the history and the ledger, and reports them to the user. Confined
- * to the event loop.
- */
+/** Appends the actions of the nemesis to the run's log and ledger. Confined to the event loop. */
 public final class FaultReporter implements FaultLog {
 
-  /** Receives the events that affect the course of the run. */
-  public interface Listener {
-
-    Listener NONE = new Listener() {};
-
-    /** Called before each fault is injected. */
-    default void injecting() {}
-
-    default void nodeExited(String node) {}
-
-    /** See {@link FaultLog#version}. */
-    default void version(String node, boolean upgraded, Optional<String> reported) {}
-
-    /** Called when the run cannot continue, because a node may have been left with damaged data. */
-    default void abort(String reason) {}
-  }
-
-  private final Scheduler scheduler;
-  private final Recorder recorder;
+  private final RunLog log;
   private final Consumer<String> ledger;
-  private final Consumer<String> console;
-  private final Listener listener;
   private final Roles roles;
+  private final Optional<Upgrade> upgrade;
   private final HaltedNodes haltedNodeCheck = new HaltedNodes();
-  private final Map<String, String> activeLabelsById = new LinkedHashMap<>();
+
   private final Map<String, Long> appliedNanosById = new HashMap<>();
   private final Map<String, String> occasionsById = new HashMap<>();
   private final Set<String> maintenanceStepIds = new HashSet<>();
-  private Optional<String> failedInjection = Optional.empty();
-  private Optional<String> failedRemoval = Optional.empty();
 
   public FaultReporter(
-      Scheduler scheduler,
-      Recorder recorder,
-      Consumer<String> ledger,
-      Consumer<String> console,
-      Listener listener,
-      Roles roles) {
-    this.roles = roles;
-    this.scheduler = scheduler;
-    this.recorder = recorder;
+      RunLog log, Consumer<String> ledger, Roles roles, Optional<Upgrade> upgrade) {
+    this.log = log;
     this.ledger = ledger;
-    this.console = console;
-    this.listener = listener;
-  }
-
-  public boolean hasActiveFaults() {
-    return !activeLabelsById.isEmpty();
-  }
-
-  public String describeActiveFaults() {
-    return String.join(", ", activeLabelsById.values());
+    this.roles = roles;
+    this.upgrade = upgrade;
   }
 
   /** Checks the active kills and pauses against an operation that needed its node to respond. */
@@ -93,30 +62,24 @@ public final class FaultReporter implements FaultLog {
     haltedNodeCheck.countResponseFromHaltedNode(finished);
   }
 
-  /** Describes the first fault that could not be removed, if any. */
-  public Optional<String> failedRemoval() {
-    return failedRemoval;
-  }
-
-  /** Describes the first fault that could not be removed or injected, if any. */
-  public Optional<String> failedAction() {
-    return failedRemoval.or(() -> failedInjection);
-  }
-
   @Override
   public void injectionFailed(String error) {
-    failedInjection =
-        failedInjection.or(() -> Optional.of("a fault could not be injected: " + error));
+    log.append(new FaultFailed(false, "a fault could not be injected: " + error));
   }
 
   @Override
   public void removalFailed(String error) {
-    failedRemoval = failedRemoval.or(() -> Optional.of("a fault could not be removed: " + error));
+    log.append(new FaultFailed(true, "a fault could not be removed: " + error));
   }
 
   @Override
   public void killFailed(String error) {
-    listener.abort("a fault could not be injected: " + error);
+    log.append(new StopRequested(Cause.MACHINE, "a fault could not be injected: " + error));
+  }
+
+  @Override
+  public void restarting(String node) {
+    log.append(new Restarting(node));
   }
 
   @Override
@@ -128,17 +91,15 @@ public final class FaultReporter implements FaultLog {
   public void started(FaultRecord fault) {
     if (fault.effect() == Effect.PENDING) {
       ledger.accept("fault " + fault);
-      listener.injecting();
     }
     haltedNodeCheck.onFaultStarted(fault);
-    activeLabelsById.put(fault.id(), label(fault));
+
     Json.Obj value = toEventValue(fault);
-    recordNemesisEvent(
-        "start",
-        maintenanceStepIds.contains(fault.id())
-            ? value.with(FaultWindows.MAINTENANCE, Json.of(true))
-            : value);
-    console.accept(
+    if (maintenanceStepIds.contains(fault.id())) {
+      value = value.with(FaultWindows.MAINTENANCE, Json.of(true));
+    }
+    log.append(new FaultStarted(fault.id(), label(fault), fault.effect() == Effect.PENDING, value));
+    log.announce(
         maintenanceStepIds.contains(fault.id())
             ? "maintenance started: " + describeMaintenance(fault)
             : "fault injected: "
@@ -164,19 +125,20 @@ public final class FaultReporter implements FaultLog {
 
   @Override
   public void applied(String id) {
-    appliedNanosById.put(id, scheduler.nowNanos());
-    haltedNodeCheck.applied(id, scheduler.nowNanos());
+    appliedNanosById.put(id, log.scheduler().nowNanos());
+    haltedNodeCheck.applied(id, log.scheduler().nowNanos());
   }
 
   @Override
   public void stopped(FaultRecord probed) {
-    FaultRecord fault = haltedNodeCheck.stopped(probed, scheduler.nowNanos());
-    activeLabelsById.remove(fault.id());
+    FaultRecord fault = haltedNodeCheck.stopped(probed, log.scheduler().nowNanos());
+
     Json.Obj value = toEventValue(fault);
-    recordNemesisEvent(
-        "stop",
-        fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
-    console.accept(
+    if (!fault.equals(probed)) {
+      value = value.with(FaultWindows.KEPT_ANSWERING, Json.of(true));
+    }
+    log.append(new FaultStopped(fault.id(), value));
+    log.announce(
         maintenanceStepIds.remove(fault.id())
             ? "maintenance ended: " + describeMaintenance(fault) + detailSuffix(fault)
             : endMessage(fault));
@@ -189,34 +151,31 @@ public final class FaultReporter implements FaultLog {
 
   @Override
   public void nodeExited(String node) {
-    listener.nodeExited(node);
+    log.append(new FoundDown(node));
   }
 
   @Override
   public void version(String node, boolean upgraded, Optional<String> reported) {
-    listener.version(node, upgraded, reported);
+    String source = upgrade.map(upgraded ? Upgrade::to : Upgrade::from).orElseThrow();
+    log.append(new VersionChanged(node, upgraded, source, reported));
   }
 
   @Override
   public void corrupted(String node, Damage damage) {
-    recorder.record(NemesisEvents.corrupted(scheduler.nowNanos(), node, damage));
-    console.accept(node + ": " + damage.description());
+    log.append(new Corrupted(node, damage));
+    log.announce(node + ": " + damage.description());
   }
 
   @Override
   public void reportProblem(String message) {
-    console.accept("fault " + message);
-  }
-
-  private void recordNemesisEvent(String function, Json.Obj value) {
-    recorder.record(NemesisEvents.event(scheduler.nowNanos(), function, value));
+    log.announce("fault " + message);
   }
 
   private Json.Obj toEventValue(FaultRecord fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(fault.id()));
     value.put("fault", Json.of(fault.fault().kind().label()));
-    value.put("targets", new Json.Array(fault.targets().stream().map(Json::of).toList()));
+    value.put("targets", NemesisEvents.array(fault.targets()));
     value.put("effect", Json.of(fault.effect().label()));
     FaultAttributes attributes = attributes(fault);
     value.put("detail", Json.of(detail(attributes, fault.targets())));

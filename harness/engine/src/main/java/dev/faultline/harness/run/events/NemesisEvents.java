@@ -8,23 +8,35 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.logs.LogRules;
-import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.run.events.RunEvent.Asserted;
+import dev.faultline.harness.run.events.RunEvent.ClientEvent;
+import dev.faultline.harness.run.events.RunEvent.Corrupted;
+import dev.faultline.harness.run.events.RunEvent.Crashed;
+import dev.faultline.harness.run.events.RunEvent.Deposed;
+import dev.faultline.harness.run.events.RunEvent.Elected;
+import dev.faultline.harness.run.events.RunEvent.FaultStarted;
+import dev.faultline.harness.run.events.RunEvent.FaultStopped;
+import dev.faultline.harness.run.events.RunEvent.MainPhaseBegan;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
+import dev.faultline.harness.run.events.RunEvent.PowerFailed;
+import dev.faultline.harness.run.events.RunEvent.Recovered;
+import dev.faultline.harness.run.events.RunEvent.Refused;
+import dev.faultline.harness.run.events.RunEvent.Stopped;
+import dev.faultline.harness.run.events.RunEvent.Stored;
+import dev.faultline.harness.run.events.RunEvent.Unrecovered;
+import dev.faultline.harness.run.events.RunEvent.VersionChanged;
 import dev.faultline.nemeses.Damage;
-import dev.faultline.nemeses.Roles;
-import dev.faultline.results.FaultCoverage;
-import dev.faultline.results.NodeRole;
+import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.results.WallClockAnchor;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Creates the nemesis events of a history: the starts and stops of faults, and the phases of a run.
- */
+/** The format in which a history stores the events of a run. */
 public final class NemesisEvents {
 
   /** The phase that marks a run as stopped early. */
@@ -35,51 +47,42 @@ public final class NemesisEvents {
 
   private NemesisEvents() {}
 
-  /**
-   * Returns the event that starts the main phase, with the planned fault kinds and the target rate
-   * of operations.
-   */
-  public static Event mainPhase(
-      long timeNanos, List<String> kinds, double perSecond, List<String> triggeredSteps) {
-    Json.Obj value =
-        phaseValue("main")
-            .with("faults", new Json.Array(kinds.stream().map(Json::of).toList()))
-            .with("rate", Json.of(Math.round(perSecond)));
-    Json steps = new Json.Array(triggeredSteps.stream().map(Json::of).toList());
-    return phase(
-        timeNanos,
-        triggeredSteps.isEmpty() ? value : value.with(StatsChecker.TRIGGERED_STEPS, steps));
+  /** Returns the history's entry for {@code event}. */
+  public static Event of(long timeNanos, Stored event) {
+    return switch (event) {
+      case ClientEvent(Event entry) -> entry;
+      case Asserted(Assertion assertion) -> event(timeNanos, Assertion.FUNCTION, assertion.json());
+      case Observed(String function, Json value) -> event(timeNanos, function, value);
+      case FaultStarted fault -> event(timeNanos, "start", fault.value());
+      case FaultStopped fault -> event(timeNanos, "stop", fault.value());
+      case MainPhaseBegan main -> phase(timeNanos, mainPhase(main));
+      case PhaseBegan(String name) -> phase(timeNanos, value(name));
+      case Recovered(long nanos, List<String> nodes) ->
+          phase(
+              timeNanos,
+              withUnlessEmpty(
+                  value(Phase.RECOVERED).with("nanos", Json.of(nanos)), Phase.NOT_SERVING, nodes));
+      case Unrecovered unrecovered -> phase(timeNanos, unrecovered(unrecovered));
+      case Stopped(Cause cause, String reason) ->
+          phase(
+              timeNanos,
+              value(STOPPED).with("reason", Json.of(reason)).with("cause", Json.of(cause.label())));
+      case PowerFailed(List<String> nodes) ->
+          phase(timeNanos, value(Phase.POWER_FAILED).with(Phase.NODES, array(nodes)));
+      case VersionChanged change -> phase(timeNanos, version(change));
+      case Corrupted(String node, Damage damage) -> phase(timeNanos, corrupted(node, damage));
+      case Crashed(NodeExit exit) -> phase(timeNanos, crashed(exit));
+      case Refused(NodeExit exit, String after) ->
+          phase(timeNanos, exit(Phase.REFUSED, exit).with("after", Json.of(after)));
+      case Elected elected -> phase(timeNanos, leadership("leader", elected.leader()));
+      case Deposed(NodeStatus leader) -> phase(timeNanos, leadership("deposed", leader));
+    };
   }
 
-  /** Returns an event that lists the services of a Compose file that are not nodes. */
-  public static Event supportingServices(long timeNanos, List<String> services) {
-    return event(
-        timeNanos,
-        FaultCoverage.SUPPORTING_SERVICES,
-        new Json.Array(services.stream().map(Json::of).toList()));
-  }
-
-  /** Returns an event that applies {@code rules} to the logs of {@code nodes}; of all if empty. */
-  public static Event logRules(long timeNanos, LogRules rules, List<String> nodes) {
-    return event(timeNanos, LogRules.FUNCTION, rules.json(nodes));
-  }
-
-  /** Returns an event that lists the roles of the nodes. */
-  public static Event roles(long timeNanos, Roles roles) {
-    List<Json> all =
-        roles.all().stream()
-            .map(role ->
-                new NodeRole(role.name(), role.nodes(), !roles.supporting().contains(role)).json())
-            .toList();
-    return event(timeNanos, NodeRole.FUNCTION, new Json.Array(all));
-  }
-
-  /** Returns an event that maps a time in the history to wall-clock time. */
-  public static Event clock(WallClockAnchor reading) {
-    return event(
-        reading.nanos(),
-        CLOCK_FUNCTION,
-        new Json.Obj(Map.of(WALL_TIME_MEMBER, Json.of(reading.wall().toString()))));
+  /** Returns an event that maps its time in the history to the time {@code wall}. */
+  public static Observed clock(Instant wall) {
+    return new Observed(
+        CLOCK_FUNCTION, new Json.Obj(Map.of(WALL_TIME_MEMBER, Json.of(wall.toString()))));
   }
 
   /**
@@ -110,136 +113,79 @@ public final class NemesisEvents {
         : Optional.empty();
   }
 
-  /**
-   * Returns the event for a cluster that was observed to have recovered {@code nanos} after healing
-   * began.
-   */
-  public static Event recovered(long timeNanos, long nanos, List<String> notServing) {
-    Json.Obj value = phaseValue(Phase.RECOVERED).with("nanos", Json.of(nanos));
-    Json nodes = new Json.Array(notServing.stream().map(Json::of).toList());
-    return phase(timeNanos, notServing.isEmpty() ? value : value.with(Phase.NOT_SERVING, nodes));
-  }
-
-  /**
-   * Returns the event for a cluster that did not recover in time. {@code unmetCondition} describes
-   * the unmet condition, {@code nodes} are the nodes that it concerns, and {@code excuse} is any
-   * reason why the system is not to blame for it.
-   */
-  public static Event unrecovered(
-      long timeNanos,
-      String unmetCondition,
-      List<String> nodes,
-      Optional<Excuse> excuse,
-      long schedulingDelayNanos,
-      double tasksPerProcessor) {
+  private static Json.Obj mainPhase(MainPhaseBegan main) {
     Json.Obj value =
-        phaseValue(Phase.UNRECOVERED)
-            .with(Phase.UNMET_CONDITION, Json.of(unmetCondition))
-            .with(Phase.NODES, new Json.Array(nodes.stream().map(Json::of).toList()))
-            .with(Phase.SCHEDULING_DELAY, Json.of(schedulingDelayNanos))
-            .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor)));
-    return phase(
-        timeNanos, excuse.map(each -> each.addTo(value, Phase.INCONCLUSIVE_REASON)).orElse(value));
+        value(Phase.MAIN)
+            .with("faults", array(main.faults()))
+            .with("rate", Json.of(Math.round(main.rate())));
+    return withUnlessEmpty(value, StatsChecker.TRIGGERED_STEPS, main.triggeredSteps());
   }
 
-  /**
-   * Returns the event for a run that was stopped early for {@code reason}, without waiting for
-   * recovery.
-   */
-  public static Event stopped(long timeNanos, Cause cause, String reason) {
-    return phase(
-        timeNanos,
-        phaseValue(STOPPED).with("reason", Json.of(reason)).with("cause", Json.of(cause.label())));
-  }
-
-  /** Returns the event for the start of a phase that has no further details. */
-  public static Event phase(long timeNanos, String phase) {
-    return phase(timeNanos, phaseValue(phase));
-  }
-
-  /** Returns the event for a node that was observed to be the leader of {@code term}. */
-  public static Event leader(long timeNanos, String node, long term) {
-    return phase(timeNanos, leadership("leader", node, term));
-  }
-
-  /** Returns the event for a node that was observed to be no longer the leader of {@code term}. */
-  public static Event deposed(long timeNanos, String node, long term) {
-    return phase(timeNanos, leadership("deposed", node, term));
+  private static Json.Obj unrecovered(Unrecovered event) {
+    Json.Obj value =
+        value(Phase.UNRECOVERED)
+            .with(Phase.UNMET_CONDITION, Json.of(event.unmetCondition()))
+            .with(Phase.NODES, array(event.nodes()))
+            .with(Phase.SCHEDULING_DELAY, Json.of(event.schedulingDelayNanos()))
+            .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(event.tasksPerProcessor())));
+    return event.excuse().map(each -> each.addTo(value, Phase.INCONCLUSIVE_REASON)).orElse(value);
   }
 
   /** Leaves out the term 0 of a node that reports none. */
-  private static Json.Obj leadership(String phase, String node, long term) {
-    Json.Obj value = phaseValue(phase).with("node", Json.of(node));
-    return term == 0 ? value : value.with("term", Json.of(term));
+  private static Json.Obj leadership(String phase, NodeStatus leader) {
+    Json.Obj value = value(phase, leader.node());
+    return leader.term() == 0 ? value : value.with("term", Json.of(leader.term()));
   }
 
-  public static Event powerFailed(long timeNanos, List<String> nodes) {
-    Json names = new Json.Array(nodes.stream().map(Json::of).toList());
-    return phase(timeNanos, phaseValue(Phase.POWER_FAILED).with(Phase.NODES, names));
+  private static Json.Obj exit(String phase, NodeExit exit) {
+    return value(phase, exit.node()).with("code", Json.of(exit.exitCode()));
   }
 
-  public static Event exited(long timeNanos, NodeExit exit) {
-    Json.Obj end =
-        phaseValue("exited")
-            .with("node", Json.of(exit.node()))
-            .with("code", Json.of(exit.exitCode()));
+  private static Json.Obj crashed(NodeExit exit) {
+    Json.Obj value = exit(Phase.EXITED, exit);
     if (!exit.reason().isEmpty()) {
-      end = end.with("reason", Json.of(exit.reason()));
+      value = value.with("reason", Json.of(exit.reason()));
     }
-    return phase(
-        timeNanos,
-        exit.about().equals(About.NOTHING) ? end : end.with(Phase.SUBJECT, exit.about().json()));
+    return exit.about().equals(About.NOTHING)
+        ? value
+        : value.with(Phase.SUBJECT, exit.about().json());
   }
 
-  /**
-   * Returns the event for the version of a node.
-   *
-   * @param source the program, image or version number that the user gave for it
-   */
-  public static Event version(
-      long timeNanos, String node, boolean upgraded, String source, Optional<String> reported) {
+  private static Json.Obj version(VersionChanged change) {
     Json.Obj value =
-        phaseValue(Phase.VERSION)
-            .with("node", Json.of(node))
-            .with("upgraded", Json.of(upgraded))
-            .with("source", Json.of(source));
-    return phase(
-        timeNanos, reported.map(text -> value.with("reported", Json.of(text))).orElse(value));
+        value(Phase.VERSION, change.node())
+            .with("upgraded", Json.of(change.upgraded()))
+            .with("source", Json.of(change.source()));
+    return change.reported().map(text -> value.with("reported", Json.of(text))).orElse(value);
   }
 
-  static Event corrupted(long timeNanos, String node, Damage damage) {
+  private static Json.Obj corrupted(String node, Damage damage) {
     List<Json> ranges =
         damage.ranges().stream()
             .<Json>map(range ->
                 new Json.Obj(Map.of("offset", Json.of(range.offset())))
                     .with("length", Json.of(range.length())))
             .toList();
-    return phase(
-        timeNanos,
-        phaseValue(Phase.CORRUPTED)
-            .with("node", Json.of(node))
-            .with("file", Json.of(damage.file()))
-            .with("bytes", new Json.Array(ranges))
-            .with("damage", Json.of(damage.description())));
+    return value(Phase.CORRUPTED, node)
+        .with("file", Json.of(damage.file()))
+        .with("bytes", new Json.Array(ranges))
+        .with("damage", Json.of(damage.description()));
   }
 
-  /** Returns the event for an allowed exit {@code after} a "corruption" or a "rollback". */
-  public static Event refused(long timeNanos, NodeExit exit, String after) {
-    return phase(
-        timeNanos,
-        phaseValue(Phase.REFUSED)
-            .with("node", Json.of(exit.node()))
-            .with("code", Json.of(exit.exitCode()))
-            .with("after", Json.of(after)));
+  private static Json.Obj withUnlessEmpty(Json.Obj value, String member, List<String> texts) {
+    return texts.isEmpty() ? value : value.with(member, array(texts));
   }
 
-  /** Returns the event for a new assertion report from a program. */
-  static Event assertion(long timeNanos, Assertion assertion) {
-    return event(timeNanos, Assertion.FUNCTION, assertion.json());
+  public static Json array(List<String> texts) {
+    return new Json.Array(texts.stream().map(Json::of).toList());
   }
 
-  private static Json.Obj phaseValue(String phase) {
+  private static Json.Obj value(String phase) {
     return new Json.Obj(Map.of("phase", Json.of(phase)));
+  }
+
+  private static Json.Obj value(String phase, String node) {
+    return value(phase).with("node", Json.of(node));
   }
 
   private static Event phase(long timeNanos, Json.Obj value) {

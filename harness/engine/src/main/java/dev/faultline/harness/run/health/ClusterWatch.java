@@ -10,6 +10,10 @@ import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.run.events.RunEvent.Deposed;
+import dev.faultline.harness.run.events.RunEvent.Elected;
+import dev.faultline.harness.run.events.RunEvent.Polled;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Role;
 import java.time.Duration;
@@ -28,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,10 +55,10 @@ public final class ClusterWatch {
   private final List<String> clientNodes;
   private final Map<String, NodeStatus> leadershipClaimsByNode = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
-  private Consumer<ClusterView> viewListener = view -> {};
+
   private Function<String, CompletionStage<NodeStatus>> statusSource;
   private boolean watching;
-  private boolean lacksTerms;
+
   private @Nullable String abandonReason;
 
   public ClusterWatch(Scheduler scheduler, ManagedCluster cluster) {
@@ -247,62 +250,47 @@ public final class ClusterWatch {
     abandonReason = reason;
   }
 
-  /**
-   * Starts polling for leader changes.
-   *
-   * @param onNewLeader receives each new leader
-   * @param onStepDown receives a leader's first observed status once it no longer claims
-   *     leadership. A partitioned leader may keep claiming it long after another was elected.
-   */
-  public void watchLeader(Consumer<NodeStatus> onNewLeader, Consumer<NodeStatus> onStepDown) {
+  /** Starts polling for leader changes, and appends the polls and the changes to {@code log}. */
+  public void watchLeader(RunLog log) {
     watching = true;
-    pollLeaderAndReschedule(onNewLeader, onStepDown);
+    pollLeaderAndReschedule(log);
   }
 
-  /** Sets the listener that receives the result of each poll of {@link #watchLeader}. */
-  public void onView(Consumer<ClusterView> listener) {
-    viewListener = listener;
-  }
-
-  private void pollLeaderAndReschedule(
-      Consumer<NodeStatus> onNewLeader, Consumer<NodeStatus> onStepDown) {
+  private void pollLeaderAndReschedule(RunLog log) {
     if (!watching) {
       return;
     }
     pollStatus()
         .whenComplete((view, unused) -> {
-          viewListener.accept(view);
-          view.statuses().forEach(status -> detectStepDown(status, onStepDown));
-          view.leader()
-              .ifPresent(observedLeader -> detectLeaderChange(observedLeader, view, onNewLeader));
-          scheduler.after(
-              POLL_INTERVAL.toNanos(), () -> pollLeaderAndReschedule(onNewLeader, onStepDown));
+          if (watching) {
+            log.append(new Polled(view.statuses(), !view.nonMembers().isEmpty()));
+            view.statuses().forEach(status -> detectStepDown(status, log));
+            view.leader()
+                .ifPresent(observedLeader -> detectLeaderChange(observedLeader, view, log));
+          }
+          scheduler.after(POLL_INTERVAL.toNanos(), () -> pollLeaderAndReschedule(log));
         });
   }
 
-  private void detectStepDown(NodeStatus status, Consumer<NodeStatus> onStepDown) {
+  private void detectStepDown(NodeStatus status, RunLog log) {
     NodeStatus earlierClaim = leadershipClaimsByNode.get(status.node());
-    if (watching
-        && earlierClaim != null
+    if (earlierClaim != null
         && !(status.claimsLeadership() && status.term() == earlierClaim.term())) {
       leadershipClaimsByNode.remove(status.node());
-      onStepDown.accept(earlierClaim);
+      log.append(new Deposed(earlierClaim));
     }
   }
 
-  private void detectLeaderChange(
-      NodeStatus observedLeader, ClusterView view, Consumer<NodeStatus> onNewLeader) {
+  private void detectLeaderChange(NodeStatus observedLeader, ClusterView view, RunLog log) {
     if (leader.isPresent() && !supersedes(observedLeader, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
-    lacksTerms =
+    boolean lacksTerm =
         !observedLeader.reportsTerm()
             || (leader.isPresent() && leader.get().term() == observedLeader.term());
     leader = Optional.of(observedLeader);
-    if (watching) {
-      leadershipClaimsByNode.put(observedLeader.node(), observedLeader);
-      onNewLeader.accept(observedLeader);
-    }
+    leadershipClaimsByNode.put(observedLeader.node(), observedLeader);
+    log.append(new Elected(observedLeader, lacksTerm));
   }
 
   /**
@@ -320,11 +308,6 @@ public final class ClusterWatch {
             && view.statuses().stream()
                 .filter(NodeStatus::claimsLeadership)
                 .noneMatch(status -> status.node().equals(last.node())));
-  }
-
-  /** Returns whether the current leader reports no term, or that of its predecessor. */
-  public boolean lacksTerms() {
-    return lacksTerms;
   }
 
   public void stopWatching() {

@@ -1,6 +1,6 @@
 package dev.faultline.harness.run.health;
 
-import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.harness.run.events.RunEvent.Polled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,14 +36,14 @@ final class MembershipAgreement {
     behind.clear();
   }
 
-  void observe(ClusterView view) {
-    if (!view.nonMembers().isEmpty()) {
+  void observe(Polled poll) {
+    if (poll.hasNonMembers()) {
       membersChanging();
     }
     if (isReached()) {
       return;
     }
-    Positions positions = Positions.of(view.statuses());
+    Positions positions = Positions.of(poll.statuses());
     if (behind.removeIf(
             node ->
                 (isWitness.test(node) && positions.applied().containsKey(node))
@@ -51,7 +51,7 @@ final class MembershipAgreement {
         && behind.isEmpty()) {
       remainingRounds--;
     }
-    if (behind.isEmpty() && view.statuses().size() == nodes.size()) {
+    if (behind.isEmpty() && poll.statuses().size() == nodes.size()) {
       target = positions.target();
       behind.addAll(nodes);
       // Without positions, only the initial members can be relied on.

@@ -12,7 +12,10 @@ import dev.faultline.checkers.replicas.ReplicaLag;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.PlanRunner;
-import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.harness.run.events.RunEvent.LoadReduced;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunEvent.Polled;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.HealthyMajority;
 import dev.faultline.workloads.client.ClientFactory;
@@ -58,19 +61,6 @@ public final class ProgressMonitor {
    */
   private static final Duration WITNESS_TIME = Duration.ofSeconds(5);
 
-  /** The run that is monitored. */
-  public interface Host {
-    /** Returns anything else that explains a lack of progress, such as a crashed node. */
-    Optional<Excuse> excuse();
-
-    void stopBackgroundFaults();
-
-    void setFillerSuspended(boolean isSuspended);
-
-    /** Adds a nemesis event to the history. */
-    void record(String function, Json value);
-  }
-
   /**
    * The settings of a monitor.
    *
@@ -95,7 +85,8 @@ public final class ProgressMonitor {
   private final Scheduler scheduler;
   private final PlanRunner nemesis;
   private final ClientFactory clients;
-  private final Host host;
+  private final RunLog log;
+  private final Runnable stopBackgroundFaults;
   private final MembershipAgreement membership;
   private final MemberKinds members;
   private final Trickle trickle;
@@ -134,17 +125,18 @@ public final class ProgressMonitor {
 
   public ProgressMonitor(
       Settings settings,
-      Scheduler scheduler,
+      RunLog log,
       PlanRunner nemesis,
       ClientFactory clients,
       MemberKinds members,
       Trickle trickle,
-      Host host) {
+      Runnable stopBackgroundFaults) {
     this.settings = settings;
-    this.scheduler = scheduler;
+    this.scheduler = log.scheduler();
     this.nemesis = nemesis;
     this.clients = clients;
-    this.host = host;
+    this.log = log;
+    this.stopBackgroundFaults = stopBackgroundFaults;
     this.stallPauses = pauseBudget(settings.recoveryTimeout());
     this.lagPauses = pauseBudget(settings.recoveryTimeout());
     this.members = members;
@@ -160,6 +152,12 @@ public final class ProgressMonitor {
         new MembershipAgreement(
             settings.nodes(),
             node -> scheduler.nowNanos() > witnessNanos && members.mayBeWitness(node));
+    log.on(Polled.class, this::observe);
+    log.onCompleted(finished -> {
+      if (!finished.operation().isReadOnly()) {
+        writeFinished(finished.node(), finished.outcome());
+      }
+    });
   }
 
   /** Returns the longest time by which a monitor prolongs a run. */
@@ -201,23 +199,22 @@ public final class ProgressMonitor {
 
   private void finish(String function, Json result) {
     if (isStarted && !isStopped) {
-      host.record(function, result);
+      log.append(new Observed(function, result));
     }
     isStopped = true;
     nemesis.setPaused(false);
     trickle.endWait();
-    host.setFillerSuspended(false);
+    log.append(new LoadReduced(false));
   }
 
-  /** Records the nodes' latest statuses. */
-  public void observe(ClusterView view) {
-    statuses = view.statuses();
+  private void observe(Polled poll) {
+    statuses = poll.statuses();
     Positions.of(statuses).withoutWitnesses(members).reportTo(judge, scheduler.nowNanos());
-    membership.observe(view);
+    membership.observe(poll);
   }
 
   /** Records the outcome of a write, which is null if the write timed out. */
-  public void writeFinished(String node, @Nullable Outcome outcome) {
+  private void writeFinished(String node, @Nullable Outcome outcome) {
     if (outcome != null) {
       driverStalls.observe(node, /* isReadOnly= */ false, outcome);
       diagnosis.observe(node, outcome);
@@ -253,7 +250,7 @@ public final class ProgressMonitor {
         nemesis
             .healthyMajority()
             .filter(each -> members.mayBeQuorum(each.nodes(), each.unreachable()));
-    boolean isHealthy = majority.isPresent() && host.excuse().isEmpty();
+    boolean isHealthy = majority.isPresent() && log.state().excuse().isEmpty();
     isRequired = isHealthy && !awaitsPreconditions();
     judge.disturbed(isRequired ? lastChangeNanos : now);
     Waits waits = isRequired ? consultJudge(majority.orElseThrow(), now) : Waits.NONE;
@@ -296,9 +293,9 @@ public final class ProgressMonitor {
     } else {
       trickle.endWait();
     }
-    host.setFillerSuspended(trickle.isActive());
+    log.append(new LoadReduced(trickle.isActive()));
     if (Math.max(waits.stallNanos(), waits.lagNanos()) >= BACKGROUND_FAULT_TIME.toNanos()) {
-      host.stopBackgroundFaults();
+      stopBackgroundFaults.run();
     }
   }
 
@@ -322,7 +319,8 @@ public final class ProgressMonitor {
       Judgment replica = judge.judgeReplica(node, now);
       if (replica.state() == Judgment.State.STUCK
           && stallNanos < settings.probeTimeout().toNanos()) {
-        host.record(ReplicaLag.FUNCTION, ReplicaLag.judged(node, judge, replica).json());
+        log.append(
+            new Observed(ReplicaLag.FUNCTION, ReplicaLag.judged(node, judge, replica).json()));
         stop();
         return Waits.NONE;
       }

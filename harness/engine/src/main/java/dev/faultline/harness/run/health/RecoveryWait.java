@@ -2,7 +2,6 @@ package dev.faultline.harness.run.health;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.recovery.Excuse;
@@ -10,6 +9,8 @@ import dev.faultline.checkers.recovery.LivenessJudge;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.RunEvent.FaultStarted;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
@@ -66,6 +67,9 @@ public final class RecoveryWait {
   /** The nodes that get clients. */
   private final List<String> nodes;
 
+  /** The nodes whose data was corrupted, which need not recover. */
+  private final Set<String> damaged;
+
   private final ProbeClients clients;
   private final ClusterWatch watch;
   private final Operation fallbackProbe;
@@ -92,7 +96,7 @@ public final class RecoveryWait {
   private boolean allowsLag;
   private boolean wasLastProbeUnanswered;
   private boolean wasLastWriteUnanswered;
-  private Set<String> damaged = ImmutableSet.of();
+
   private Optional<Excuse> excuse = Optional.empty();
   private List<String> notServing = List.of();
 
@@ -111,14 +115,15 @@ public final class RecoveryWait {
    *     messages; a read if empty
    */
   public RecoveryWait(
-      Scheduler scheduler,
+      RunLog log,
       Trickle trickle,
       Cluster cluster,
       ProbeClients clients,
       ClusterWatch watch,
       Optional<Operation> fallbackProbe) {
     this.fallbackProbe = fallbackProbe.orElse(READ);
-    this.scheduler = scheduler;
+    this.scheduler = log.scheduler();
+    this.damaged = log.state().damagedNodes();
     this.trickle = trickle;
     this.diagnosis = new DriverDiagnosis(scheduler);
     this.cluster = cluster;
@@ -126,6 +131,14 @@ public final class RecoveryWait {
     this.clients = clients;
     this.watch = watch;
     this.baseline = new ServiceBaseline(nodes.size());
+    log.onCompleted(this::observe);
+    log.on(
+        FaultStarted.class,
+        fault -> {
+          if (fault.isInjected()) {
+            baseline.faultsBegin();
+          }
+        });
   }
 
   /** Probes every node before any fault. Completes when all have responded or timed out. */
@@ -147,8 +160,7 @@ public final class RecoveryWait {
         });
   }
 
-  /** Takes an operation of the workload into account. */
-  public void observe(FinishedOperation finished) {
+  private void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
       clients.observe(finished);
       diagnosis.observe(finished.node(), finished.outcome());
@@ -173,11 +185,6 @@ public final class RecoveryWait {
     }
   }
 
-  /** Ends the period in which the cluster's normal service is measured. */
-  public void faultsBegin() {
-    baseline.faultsBegin();
-  }
-
   private boolean reportsStatus() {
     return cluster.capabilities().contains(Capability.LEADER);
   }
@@ -191,11 +198,8 @@ public final class RecoveryWait {
    * TimeoutException} that describes the unmet condition.
    *
    * @param healthInterval how long a container may remain marked unhealthy without being checked
-   * @param damagedNodes the nodes whose data was corrupted, which need not recover
    */
-  public CompletionStage<?> await(
-      Duration timeout, Duration healthInterval, Set<String> damagedNodes) {
-    damaged = damagedNodes;
+  public CompletionStage<?> await(Duration timeout, Duration healthInterval) {
     healedNanos = scheduler.nowNanos();
     return watch
         .until(

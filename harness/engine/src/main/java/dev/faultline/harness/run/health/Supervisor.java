@@ -1,8 +1,9 @@
 package dev.faultline.harness.run.health;
 
 import dev.faultline.harness.cluster.ManagedCluster;
-import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.run.events.RunEvent.Restarting;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFaults;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -35,11 +35,10 @@ public final class Supervisor {
   /** A dependency may pass its health check some seconds before it accepts requests. */
   private static final int MAX_UNEXPLAINED_EXITS = 5;
 
-  private final Scheduler scheduler;
+  private final RunLog log;
   private final ManagedCluster cluster;
   private final ClusterWatch watch;
   private final Supplier<ActiveFaults> faults;
-  private final Consumer<String> console;
 
   /** The nodes that each supervised node depends on. */
   private final Map<String, List<String>> dependencies = new LinkedHashMap<>();
@@ -53,16 +52,15 @@ public final class Supervisor {
    */
   public Supervisor(
       List<StartStage> stages,
-      Scheduler scheduler,
+      RunLog log,
       ManagedCluster cluster,
       ClusterWatch watch,
-      Supplier<ActiveFaults> faults,
-      Consumer<String> console) {
-    this.scheduler = scheduler;
+      Supplier<ActiveFaults> faults) {
+    this.log = log;
     this.cluster = cluster;
     this.watch = watch;
     this.faults = faults;
-    this.console = console;
+    log.on(Restarting.class, event -> restarting(event.node()));
     for (StartStage stage : stages) {
       List<String> requiredNodes =
           stages.stream()
@@ -75,8 +73,7 @@ public final class Supervisor {
     }
   }
 
-  /** Supervises {@code node}, which is about to be restarted. */
-  public void restarting(String node) {
+  private void restarting(String node) {
     List<String> requiredNodes = dependencies.get(node);
     if (requiredNodes != null) {
       Startup startup = new Startup(node, requiredNodes);
@@ -115,7 +112,7 @@ public final class Supervisor {
     }
 
     void scheduleNextPoll() {
-      scheduler.after(CHECK_INTERVAL.toNanos(), this::pollNodeCondition);
+      log.scheduler().after(CHECK_INTERVAL.toNanos(), this::pollNodeCondition);
     }
 
     private void pollNodeCondition() {
@@ -124,7 +121,10 @@ public final class Supervisor {
       }
       var unused =
           TimedCall.withTimeout(
-                  scheduler, QUERY_TIMEOUT, "the state of " + node, () -> cluster.condition(node))
+                  log.scheduler(),
+                  QUERY_TIMEOUT,
+                  "the state of " + node,
+                  () -> cluster.condition(node))
               .thenCompose(this::onCondition)
               .whenComplete((isDone, failure) -> {
                 if (failure != null || !isDone) {
@@ -168,7 +168,7 @@ public final class Supervisor {
           && active.shouldRespond(node)) {
         unexplainedExits += active.byId().isEmpty() ? 1 : 0;
         setExitAllowed(unexplainedExits < MAX_UNEXPLAINED_EXITS);
-        console.accept(node + " exited while it was starting, and is started again");
+        log.announce(node + " exited while it was starting, and is started again");
         var unused = cluster.start(node);
       }
       return false;

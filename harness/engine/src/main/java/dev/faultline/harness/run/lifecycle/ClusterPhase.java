@@ -3,7 +3,10 @@ package dev.faultline.harness.run.lifecycle;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.DiskLoss;
+import dev.faultline.checkers.faults.DiskLosses;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.LogRules;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -15,7 +18,12 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.run.events.AssertionPoller;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent;
+import dev.faultline.harness.run.events.RunEvent.ExitReported;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunEvent.PowerFailed;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.LogTail;
 import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.load.ClientLoad;
@@ -27,10 +35,12 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.LogChecks;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.results.FaultCoverage;
+import dev.faultline.results.NodeRole;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
-import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.commands.CommandsWorkload;
@@ -133,7 +143,7 @@ public record ClusterPhase(
             environment,
             events,
             request.startStages(),
-            request.scenario().startTimeout().plus(RunLifecycle.healthInterval(request)),
+            request.scenario().startTimeout().plus(Healing.healthInterval(request)),
             interruptions.interrupted())
         .start();
   }
@@ -223,37 +233,19 @@ public record ClusterPhase(
       Recorder recorder) {
     request.watch().clientsStarted(environment.scheduler().nowNanos());
     Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
-    recorder.record(
-        NemesisEvents.clock(
-            new WallClockAnchor(environment.wallClock().instant(), clock.nowNanos())));
-    if (request.system().has(ComposeProject.class)) {
-      List<String> supportingServices = new ArrayList<>(request.system().layout().nodes());
-      supportingServices.removeAll(cluster.nodes());
-      recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), supportingServices));
-    }
-    if (!cluster.roles().supporting().isEmpty()) {
-      recorder.record(NemesisEvents.roles(clock.nowNanos(), cluster.roles()));
-    }
-    recordLogRules(recorder, clock.nowNanos());
+    RunLog log = new RunLog(clock, recorder);
+    describeCluster(log, cluster);
     RunLifecycle lifecycle =
         new RunLifecycle(
-            request,
-            clock,
-            cluster,
-            request.customFaults(clock, cluster, environment::recordInLedger),
-            clients,
-            longTimeoutClients,
-            () -> ClientProgramPhase.restart(request, system),
-            recorder,
-            environment,
+            new RunContext(request, environment, cluster, log, clients, longTimeoutClients),
             listener,
             request.workload().name().equals(CommandsWorkload.NONE.name())
                 ? List.of(new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.of()))
-                : environment.commandRunners(cluster));
-    interruptions.attach(lifecycle);
+                : environment.commandRunners(cluster),
+            () -> ClientProgramPhase.restart(request, system));
+    interruptions.attach(log);
     AssertionPoller assertionPoller =
-        new AssertionPoller(
-            environment.assertions(cluster), clock, environment.blocking(), recorder, listener);
+        new AssertionPoller(environment.assertions(cluster), environment.blocking(), log);
     assertionPoller.begin();
     CompletableFuture<Void> finished =
         TimedCall.withTimeout(clock, runTimeout(), "the run", lifecycle::run);
@@ -274,15 +266,32 @@ public record ClusterPhase(
                 List.of()));
   }
 
-  private void recordLogRules(Recorder recorder, long timeNanos) {
+  /** Begins the history with the wall clock, and what the checkers must know about the nodes. */
+  private void describeCluster(RunLog log, ManagedCluster cluster) {
     SystemDescription system = request.system();
+    log.append(NemesisEvents.clock(environment.wallClock().instant()));
+    if (system.has(ComposeProject.class)) {
+      List<String> services = new ArrayList<>(system.layout().nodes());
+      services.removeAll(cluster.nodes());
+      log.append(new Observed(FaultCoverage.SUPPORTING_SERVICES, NemesisEvents.array(services)));
+    }
+    Roles roles = cluster.roles();
+    if (!roles.supporting().isEmpty()) {
+      List<Json> all =
+          roles.all().stream()
+              .map(role ->
+                  new NodeRole(role.name(), role.nodes(), !roles.supporting().contains(role))
+                      .json())
+              .toList();
+      log.append(new Observed(NodeRole.FUNCTION, new Json.Array(all)));
+    }
     for (Role role : system.layout().all()) {
       Optional.ofNullable(system.roles().get(role.name()))
           .flatMap(description -> description.ability(LogChecks.class))
           .map(LogChecks::rules)
           .filter(rules -> !rules.equals(LogRules.NONE))
           .ifPresent(
-              rules -> recorder.record(NemesisEvents.logRules(timeNanos, rules, role.nodes())));
+              rules -> log.append(new Observed(LogRules.FUNCTION, rules.json(role.nodes()))));
     }
   }
 
@@ -302,7 +311,7 @@ public record ClusterPhase(
             request.checksProgress()
                 ? ProgressMonitor.maxDelay(scenario.recoveryTimeout())
                 : Duration.ZERO)
-        .plus(RunLifecycle.healthInterval(request))
+        .plus(Healing.healthInterval(request))
         .plus(
             request
                 .system()
@@ -332,16 +341,20 @@ public record ClusterPhase(
     private final Set<Path> hostFiles = new LinkedHashSet<>();
     private final Set<String> ignoredFeatures = new TreeSet<>();
 
+    private void post(RunEvent event) {
+      interruptions.deliver(log -> log.post(event));
+    }
+
     @Override
     public void diskLost(String node, List<DiskLoss> losses) {
-      interruptions.deliver(lifecycle -> lifecycle.diskLost(node, losses));
+      post(new Observed(DiskLosses.EVENT_FUNCTION, new DiskLosses(losses).eventValue(node)));
     }
 
     @Override
     public void writesKept(String node, String reason) {
       String text = "a power loss of %s may have kept unsynced data: %s".formatted(node, reason);
       if (keptWrites.add(text)) {
-        interruptions.deliver(lifecycle -> lifecycle.notChecked(text));
+        post(new Observed(StatsChecker.INCOMPLETE_CHECK_FUNCTION, Json.of(text)));
       }
     }
 
@@ -380,13 +393,14 @@ public record ClusterPhase(
             "node %s could not execute a program (exit code %s): %s"
                 .formatted(exit.node(), exit.exitCode(), log.lastLine()));
       } else {
-        interruptions.deliver(lifecycle -> lifecycle.nodeExited(exit));
+        post(new ExitReported(exit));
       }
     }
 
     @Override
     public void powerFailed(List<String> nodes) {
-      interruptions.deliver(lifecycle -> lifecycle.powerFailed(nodes));
+      // This is called on the scheduler. Another task would change the run that a seed produces.
+      interruptions.deliver(log -> log.append(new PowerFailed(nodes)));
     }
 
     @Override

@@ -6,23 +6,31 @@ import com.google.common.collect.Multiset;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.stats.StatsChecker;
-import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.nemesis.PlanRunner;
-import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent.ClientEvent;
+import dev.faultline.harness.run.events.RunEvent.LoadReduced;
+import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
+import dev.faultline.harness.run.health.ProgressMonitor;
+import dev.faultline.harness.run.load.ClientLoad;
+import dev.faultline.harness.run.load.FillerWrites;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.system.model.Replication;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.nemeses.NodeStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 
 /**
- * Holds back a run's faults until the system serves, because breaking a system that never worked
- * proves nothing. Confined to the scheduler's thread.
+ * Starts a run's faults, with the extra writes and the progress check that accompany them. They
+ * wait until the system serves, because breaking a system that never worked proves nothing.
+ * Confined to the scheduler's thread.
  */
 final class FaultStart {
   /** The longest wait for a warm-up, and for service while background faults continue. */
@@ -40,8 +48,9 @@ final class FaultStart {
 
   private final RunRequest request;
   private final Scheduler scheduler;
-  private final RunEnvironment environment;
-  private final Recorder recorder;
+  private final RunContext run;
+  private final FillerWrites filler;
+  private final ProgressMonitor progress;
 
   /** The types of the events that writes have had so far. */
   private final Set<EventType> writeEvents = EnumSet.noneOf(EventType.class);
@@ -53,16 +62,40 @@ final class FaultStart {
   private long firstDueNanos = Long.MAX_VALUE;
   private boolean hasGivenUp;
 
-  FaultStart(
-      RunRequest request, Scheduler scheduler, RunEnvironment environment, Recorder recorder) {
-    this.request = request;
-    this.scheduler = scheduler;
-    this.environment = environment;
-    this.recorder = recorder;
+  FaultStart(RunContext run) {
+    this.run = run;
+    this.request = run.request;
+    this.scheduler = run.scheduler;
+    this.filler =
+        new FillerWrites(
+            scheduler,
+            run.clients,
+            run.nemesis,
+            run.cluster.roles().clientNodes(),
+            () -> run.watch.leader().map(NodeStatus::node));
+    RoleDescription role = request.system().clientRole();
+    ProgressMonitor.Settings settings =
+        new ProgressMonitor.Settings(
+            run.cluster.nodes(),
+            run.scenario.cluster().options().electionTimeout(),
+            ClientLoad.longTimeout(run.scenario),
+            run.scenario.recoveryTimeout(),
+            Replication.of(role).requires(StateCheck.CATCH_UP)
+                && Replication.missingFields(role, StateCheck.CATCH_UP).isEmpty());
+    this.progress =
+        new ProgressMonitor(
+            settings,
+            run.log,
+            run.nemesis,
+            run.longTimeoutClients,
+            run.members,
+            run.trickle,
+            run.environment::stopBackgroundFaults);
+    run.log.on(ClientEvent.class, client -> observe(client.event()));
+    run.log.on(LoadReduced.class, load -> filler.setSuspended(load.isReduced()));
   }
 
-  /** Takes an event of a client into account. */
-  void observe(Event event) {
+  private void observe(Event event) {
     successes += event.type() == EventType.OK ? 1 : 0;
     if (writeEvents.contains(EventType.OK)) {
       return;
@@ -76,12 +109,35 @@ final class FaultStart {
   }
 
   /**
-   * Runs {@code begin} after the first success, or after a timeout, unless {@code clients} end
-   * first.
+   * Starts the plan after the first success, or after a timeout, unless {@code clients} end first.
+   * Completes when the plan's time has elapsed.
    */
-  void afterFirstSuccess(Future<?> clients, Runnable begin) {
+  CompletableFuture<?> afterFirstSuccess(Future<?> clients) {
     startNanos = scheduler.nowNanos();
-    poll(clients, begin);
+    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+    poll(clients, () -> begin(elapsed));
+    return elapsed;
+  }
+
+  private void begin(CompletableFuture<Boolean> elapsed) {
+    postpone();
+    var unused = run.nemesis.begin();
+    if (request.plan().waitsForWrites()) {
+      filler.start();
+    }
+    if (request.checksProgress()) {
+      progress.start();
+    }
+    run.nemesis.scheduleEnd(run.scenario.load().duration(), () -> elapsed.complete(true));
+  }
+
+  void stopProgressCheck() {
+    progress.stop();
+  }
+
+  void stop() {
+    filler.stop();
+    progress.stop();
   }
 
   private void poll(Future<?> clients, Runnable begin) {
@@ -96,17 +152,17 @@ final class FaultStart {
   }
 
   /** Postpones the plan while writes fail and, for a shorter time, while the run is not ready. */
-  void postpone(PlanRunner nemesis, BooleanSupplier awaitsPreconditions) {
+  private void postpone() {
     Duration limit =
         request.checksProgress()
             ? ORDINARY_WAIT
             : Comparators.min(ORDINARY_WAIT, request.scenario().load().duration());
-    nemesis.postponeWhile(
+    run.nemesis.postponeWhile(
         () -> {
           firstDueNanos = Math.min(firstDueNanos, scheduler.nowNanos());
           return (servesOnlyReads() && keepWaitingForService())
               || (scheduler.nowNanos() - firstDueNanos < limit.toNanos()
-                  && (isWarmingUp() || awaitsPreconditions.getAsBoolean()));
+                  && (isWarmingUp() || progress.awaitsPreconditions()));
         },
         MAX_WAIT.plus(ORDINARY_WAIT));
   }
@@ -115,7 +171,7 @@ final class FaultStart {
   private boolean keepWaitingForService() {
     Duration waited = Duration.ofNanos(scheduler.nowNanos() - startNanos);
     if (waited.compareTo(ORDINARY_WAIT) >= 0) {
-      environment.stopBackgroundFaults();
+      run.environment.stopBackgroundFaults();
     }
     if (!hasGivenUp
         && waited.compareTo(
@@ -124,7 +180,7 @@ final class FaultStart {
       hasGivenUp = true;
       // Otherwise the leader's clients may happen to be the ones that only read.
       if (servingNodes.stream().allMatch(node -> writesByNode.count(node) >= MIN_WRITES_PER_NODE)) {
-        recorder.record(NemesisEvents.phase(scheduler.nowNanos(), StatsChecker.NOT_SERVING_PHASE));
+        run.log.append(new PhaseBegan(StatsChecker.NOT_SERVING_PHASE));
       }
     }
     return !hasGivenUp;

@@ -3,6 +3,8 @@ package dev.faultline.harness.run.lifecycle;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
+import dev.faultline.harness.run.events.RunEvent.StopRequested;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
 import java.util.Objects;
@@ -13,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Collects external events that affect a run: interruption by the user, infrastructure failures,
- * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life cycle}
- * as soon as it has started. Thread-safe.
+ * and unexpected node exits. They are delivered to the run's {@link RunLog} as soon as that exists.
+ * Thread-safe.
  */
 public final class Interruptions {
 
@@ -22,10 +24,10 @@ public final class Interruptions {
 
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   private final CompletableFuture<Property> failure = new CompletableFuture<>();
-  private final CompletableFuture<RunLifecycle> startedLifecycle = new CompletableFuture<>();
+  private final CompletableFuture<RunLog> openedLog = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
-  private CompletableFuture<RunLifecycle> delivered = startedLifecycle;
+  private CompletableFuture<RunLog> delivered = openedLog;
 
   /** Signals that the user has interrupted the run. */
   public void interrupt() {
@@ -61,22 +63,22 @@ public final class Interruptions {
   }
 
   /** Delivers a node event to the run, or queues it until the run has started. */
-  synchronized void deliver(Consumer<RunLifecycle> event) {
+  synchronized void deliver(Consumer<RunLog> event) {
     delivered =
-        delivered.thenApply(lifecycle -> {
-          event.accept(lifecycle);
-          return lifecycle;
+        delivered.thenApply(log -> {
+          event.accept(log);
+          return log;
         });
   }
 
-  /** Delivers the queued events to {@code lifecycle}, and stops it on an interruption or abort. */
-  void attach(RunLifecycle lifecycle) {
-    startedLifecycle.complete(lifecycle);
+  /** Delivers the queued events to {@code log}, and stops its run on an interruption or abort. */
+  void attach(RunLog log) {
+    openedLog.complete(log);
     var unused =
         interrupted.whenComplete(
-            (unused2, unused3) -> lifecycle.stop(Cause.UNFINISHED, INTERRUPTED));
+            (unused2, unused3) -> log.post(new StopRequested(Cause.UNFINISHED, INTERRUPTED)));
     var unused4 =
-        failure.thenAccept(
-            aborted -> lifecycle.stop(Objects.requireNonNull(aborted.cause()), aborted.detail()));
+        failure.thenAccept(aborted ->
+            log.post(new StopRequested(Objects.requireNonNull(aborted.cause()), aborted.detail())));
   }
 }

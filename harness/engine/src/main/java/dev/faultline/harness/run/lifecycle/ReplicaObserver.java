@@ -9,25 +9,18 @@ import dev.faultline.checkers.replicas.SampledGroup;
 import dev.faultline.checkers.replicas.StaleMemberList;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.replicas.StateSample;
-import dev.faultline.harness.interpreter.Recorder;
-import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunEvent.Restarting;
 import dev.faultline.harness.run.health.CatchUpWait;
 import dev.faultline.harness.run.health.ClusterWatch;
 import dev.faultline.harness.run.health.MemberListComparison;
 import dev.faultline.harness.run.health.Positions;
-import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.ReplicaComparison;
 import dev.faultline.harness.run.health.StateSampler;
-import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.load.ClientLoad;
-import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.ChaosSettings;
-import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.Replication;
-import dev.faultline.nemeses.Cluster;
-import dev.faultline.workloads.client.ClientFactory;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,70 +42,37 @@ final class ReplicaObserver {
   /** How long the hashes of the idle cluster are sampled. */
   private static final Duration IDLE_SAMPLING = Duration.ofSeconds(2);
 
-  /** The current state of the run. */
-  interface RunState {
-    boolean hasExited(String node);
-
-    boolean isDamaged(String node);
-
-    /** See {@code Supervisor.supervises}. */
-    boolean isSupervised(String node);
-
-    /** Returns why the system is not to blame for a timeout; empty if it is. */
-    Optional<Excuse> excuseTimeout(long schedulingDelayNanos);
-  }
-
-  private final Scenario scenario;
-  private final Scheduler scheduler;
-  private final Cluster cluster;
-  private final ClusterWatch watch;
-  private final RecoveryWait recovery;
-  private final ClientFactory clients;
-  private final Recorder recorder;
+  private final RunContext run;
   private final MemberKinds members;
-  private final Trickle trickle;
-  private final RunState run;
   private final List<ReplicaGroup> groups;
   private final List<ReplicaGroup> sampledGroups;
   private final StateSampler sampler;
   private final Set<String> caughtUpNodes = new LinkedHashSet<>();
 
-  ReplicaObserver(
-      RunRequest request,
-      Scheduler scheduler,
-      Cluster cluster,
-      ClusterWatch watch,
-      RecoveryWait recovery,
-      ClientFactory clients,
-      Recorder recorder,
-      MemberKinds members,
-      Trickle trickle,
-      RunState run) {
-    this.scenario = request.scenario();
-    this.scheduler = scheduler;
-    this.cluster = cluster;
-    this.watch = watch;
-    this.recovery = recovery;
-    this.clients = clients;
-    this.recorder = recorder;
-    this.members = members;
-    this.trickle = trickle;
+  ReplicaObserver(RunContext run) {
     this.run = run;
-    this.groups = ReplicaGroup.allOf(request, cluster.roles(), clients);
+    this.members = run.members;
+    this.groups = ReplicaGroup.allOf(run.request, run.cluster.roles(), run.longTimeoutClients);
     this.sampledGroups =
-        groups.stream()
-            .filter(group -> group.reportsState() && keepsNodeState(request.scenario()))
-            .toList();
+        groups.stream().filter(group -> group.reportsState() && keepsNodeState()).toList();
     this.sampler =
         new StateSampler(
-            scheduler,
-            cluster,
+            run.scheduler,
+            run.cluster,
             sampledGroups.stream().flatMap(group -> group.nodes().stream()).toList(),
-            scenario.cluster().options().electionTimeout(),
-            run::isSupervised,
+            run.scenario.cluster().options().electionTimeout(),
+            run.supervisor::supervises,
             this::onSample);
     groups.forEach(group -> group.declareTo(members));
-    watch.readFrom(sampler);
+    run.watch.readFrom(sampler);
+    run.log.on(Restarting.class, event -> sampler.restarting(event.node()));
+    run.log.onCompleted(finished -> {
+      if (finished.operation().isReadOnly()
+          && finished.wasServed()
+          && run.clients.dependsOnNode()) {
+        members.holdsData(finished.finalNode());
+      }
+    });
   }
 
   private void onSample(StateSample sample) {
@@ -126,9 +86,9 @@ final class ReplicaObserver {
   }
 
   /** No protocol keeps its invariants if nodes are wiped, which another tool may also do. */
-  private static boolean keepsNodeState(Scenario scenario) {
-    return !scenario.faults().wipeOnRestart()
-        && scenario.chaos().equals(new ChaosSettings(Optional.empty(), Optional.empty()));
+  private boolean keepsNodeState() {
+    return !run.scenario.faults().wipeOnRestart()
+        && run.scenario.chaos().equals(new ChaosSettings(Optional.empty(), Optional.empty()));
   }
 
   /** Returns whether any node's state is sampled. */
@@ -139,10 +99,6 @@ final class ReplicaObserver {
   void start() {
     sampledGroups.forEach(group -> record(SampledGroup.FUNCTION, group.toSampledGroup().json()));
     sampler.poll();
-  }
-
-  void restarting(String node) {
-    sampler.restarting(node);
   }
 
   void stop() {
@@ -159,7 +115,7 @@ final class ReplicaObserver {
         group ->
             anyPositions(group)
                 .thenCompose(initial ->
-                    watch.until(
+                    run.watch.until(
                         () -> anyPositions(group),
                         timeout,
                         now ->
@@ -184,18 +140,18 @@ final class ReplicaObserver {
 
   /** A node that has not caught up is excused, since it may not have received the last change. */
   private CompletionStage<?> compareMemberLists(ReplicaGroup group) {
-    if (!cluster.canCompareMembers()
+    if (!run.cluster.canCompareMembers()
         || !group.role().has(MembershipChanges.class)
         || group.nodes().stream().noneMatch(caughtUpNodes::contains)) {
       return CompletableFuture.completedFuture(null);
     }
     MemberListComparison lists =
         new MemberListComparison(
-            scheduler,
+            run.scheduler,
             group.nodes(),
-            cluster::listMembers,
-            scenario.recoveryTimeout(),
-            watch::isAbandoned);
+            run.cluster::listMembers,
+            run.scenario.recoveryTimeout(),
+            run.watch::isAbandoned);
     return lists
         .findStale()
         .thenAccept(stale ->
@@ -207,7 +163,7 @@ final class ReplicaObserver {
   private CompletionStage<?> compareData() {
     CompletableFuture<@Nullable Void> sampled = new CompletableFuture<>();
     if (sampledGroups.stream().anyMatch(group -> group.checksState(StateCheck.HASHES))) {
-      scheduler.after(IDLE_SAMPLING.toNanos(), () -> sampled.complete(null));
+      run.scheduler.after(IDLE_SAMPLING.toNanos(), () -> sampled.complete(null));
     } else {
       sampled.complete(null);
     }
@@ -219,7 +175,7 @@ final class ReplicaObserver {
     return comparison(
             group.nodes().stream()
                 .filter(node ->
-                    !run.hasExited(node)
+                    !run.state.exitedNodes().contains(node)
                         && !Replication.of(group.role()).witnesses().contains(node))
                 .toList())
         .compare()
@@ -237,16 +193,18 @@ final class ReplicaObserver {
     boolean isChecked = report.hasRevisions() || group.checksState(StateCheck.CATCH_UP);
     if (isChecked
         || !group.mustCatchUp()
-        || !keepsNodeState(scenario)
-        || !recovery.canWrite()
+        || !keepsNodeState()
+        || !run.recovery.canWrite()
         || report.conflict().isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
     return recordLags(
         group,
         Positions.ofReplicas(
-            report.latest().stream().filter(sample -> !run.isDamaged(sample.node())).toList()),
-        () -> recovery.write().thenCompose(unused -> replicaPositions(group)));
+            report.latest().stream()
+                .filter(sample -> !run.state.damagedNodes().contains(sample.node()))
+                .toList()),
+        () -> run.recovery.write().thenCompose(unused -> replicaPositions(group)));
   }
 
   private CompletionStage<Void> recordLags(
@@ -262,13 +220,17 @@ final class ReplicaObserver {
     if (initial.behind(initial.target()).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
-    trickle.awaitReplica(scheduler.nowNanos(), scenario.recoveryTimeout());
-    return new CatchUpWait(scheduler, poll, scenario.recoveryTimeout(), watch::isAbandoned)
+    SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(run.scheduler);
+    run.trickle.awaitReplica(run.scheduler.nowNanos(), run.scenario.recoveryTimeout());
+    return new CatchUpWait(
+            run.scheduler, poll, run.scenario.recoveryTimeout(), run.watch::isAbandoned)
         .await(initial)
         .thenAccept(lags -> {
-          trickle.endWait();
-          Optional<Excuse> excuse = run.excuseTimeout(delayMeter.stop());
+          run.trickle.endWait();
+          long delayNanos = delayMeter.stop();
+          long load = Math.round(run.environment.loadPerProcessor());
+          Optional<Excuse> excuse =
+              run.state.failedFaultExcuse().or(() -> Excuse.ofMachine(delayNanos, load));
           lags.forEach(lag -> caughtUpNodes.remove(lag.node()));
           lags.forEach(
               lag -> record(ReplicaLag.FUNCTION, excuse.map(lag::excusedBy).orElse(lag).json()));
@@ -284,7 +246,7 @@ final class ReplicaObserver {
   }
 
   private CompletionStage<Positions> statusPositions(ReplicaGroup group) {
-    return watch
+    return run.watch
         .pollStatus(group.role().hasStatusProbe() ? intactNodes(group) : List.of())
         .thenApply(view -> Positions.of(view.statuses()));
   }
@@ -304,13 +266,18 @@ final class ReplicaObserver {
 
   private List<String> intactNodes(ReplicaGroup group) {
     return group.nodes().stream()
-        .filter(node -> !run.hasExited(node) && !run.isDamaged(node))
+        .filter(node ->
+            !run.state.exitedNodes().contains(node) && !run.state.damagedNodes().contains(node))
         .toList();
   }
 
   private ReplicaComparison comparison(List<String> nodes) {
     return new ReplicaComparison(
-        scheduler, clients, nodes, ClientLoad.longTimeout(scenario), watch::isAbandoned);
+        run.scheduler,
+        run.longTimeoutClients,
+        nodes,
+        ClientLoad.longTimeout(run.scenario),
+        run.watch::isAbandoned);
   }
 
   private static CompletionStage<?> inTurn(
@@ -323,6 +290,6 @@ final class ReplicaObserver {
   }
 
   private void record(String function, Json value) {
-    recorder.record(NemesisEvents.event(scheduler.nowNanos(), function, value));
+    run.log.append(new Observed(function, value));
   }
 }

@@ -1,6 +1,10 @@
 package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.run.events.RunEvent.Refused;
+import dev.faultline.harness.run.events.RunEvent.Restarting;
+import dev.faultline.harness.run.events.RunEvent.SetupChanged;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.SetupRunner;
 import dev.faultline.harness.run.health.StagedStart;
 import dev.faultline.harness.run.setup.RunRequest;
@@ -12,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats the setup steps of nodes that faults have restarted. Confined to the scheduler's thread.
@@ -23,6 +29,7 @@ public final class RestartSetup {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+  private final RunLog log;
   private final SetupRunner runner;
   private final List<SetupStep> steps;
   private final Duration timeout;
@@ -36,41 +43,47 @@ public final class RestartSetup {
    * Prepares to repeat the steps of {@code request} that run after restarts. If restarts wipe the
    * nodes' data, that includes all steps.
    */
-  public RestartSetup(RunRequest request, SetupRunner runner) {
+  public RestartSetup(RunRequest request, SetupRunner runner, RunLog log) {
     this(
         request.startStages().stream()
             .flatMap(stage -> stage.setup().stream())
             .filter(step -> step.runsAfterRestart() || request.scenario().faults().wipeOnRestart())
             .toList(),
         request.scenario().recoveryTimeout(),
-        runner);
+        runner,
+        log);
   }
 
   /**
    * Prepares to repeat {@code steps}, each time after waiting up to {@code timeout} for the node.
    */
-  public RestartSetup(List<SetupStep> steps, Duration timeout, SetupRunner runner) {
+  public RestartSetup(List<SetupStep> steps, Duration timeout, SetupRunner runner, RunLog log) {
     this.steps = steps;
     this.timeout = timeout;
     this.runner = runner;
+    this.log = log;
+    log.on(Restarting.class, event -> restarted(event.node()));
+    log.on(Refused.class, event -> cancel(pending.get(event.exit().node())));
   }
 
-  boolean isRunning() {
-    return pending.values().stream().anyMatch(result -> !result.isDone());
+  private static void cancel(@Nullable CompletableFuture<Optional<String>> setup) {
+    if (setup != null) {
+      setup.complete(Optional.empty());
+    }
   }
 
-  /** Gives up the setup of {@code node}, which has exited. */
-  void cancel(String node) {
-    Optional.ofNullable(pending.get(node)).ifPresent(result -> result.complete(Optional.empty()));
+  private void reportChange() {
+    log.append(new SetupChanged(!pending.values().stream().allMatch(Future::isDone)));
   }
 
   /** Starts the setup of {@code node}, in place of one that is still running. */
-  public void restarted(String node) {
+  private void restarted(String node) {
     List<SetupStep> nodeSteps = steps.stream().filter(step -> step.nodes().contains(node)).toList();
     if (!nodeSteps.isEmpty()) {
       CompletableFuture<Optional<String>> result = new CompletableFuture<>();
-      Optional.ofNullable(pending.put(node, result))
-          .ifPresent(old -> old.complete(Optional.empty()));
+      cancel(pending.put(node, result));
+      reportChange();
+      var unused = result.thenRun(this::reportChange);
       runner.scheduler().post(() -> runRemainingSteps(node, nodeSteps, result));
     }
   }

@@ -12,9 +12,11 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.commands.TestCommandScheduler;
-import dev.faultline.harness.interpreter.Recorder;
-import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent.ClientEvent;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunEvent.StopRequested;
+import dev.faultline.harness.run.events.RunEvent.Stopped;
+import dev.faultline.harness.run.events.RunLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,10 +39,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
   /** The increment between successive logical process numbers of one slot. */
   private static final int PROCESS_STRIDE = 100;
 
-  private final Scheduler scheduler;
-  private final Recorder recorder;
-  private final Consumer<String> messages;
-  private final Consumer<String> abort;
+  private final RunLog log;
   private final Set<TestCommand> commandsWarnedOfMissingProgram = new HashSet<>();
   private final CompletionStage<TestCommandScheduler> commandScheduler;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
@@ -51,24 +50,11 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
    */
   private final Map<Integer, Integer> processes = new HashMap<>();
 
-  /**
-   * Creates the load and starts discovering the commands in {@code runners}.
-   *
-   * @param messages receives error messages for the user
-   * @param abort stops the run with the given reason, after an error in the test's setup
-   */
-  public CommandLoad(
-      List<CommandRunner> runners,
-      Scheduler scheduler,
-      RandomGenerator random,
-      Recorder recorder,
-      Consumer<String> messages,
-      Consumer<String> abort) {
-    this.scheduler = scheduler;
-    this.recorder = recorder;
-    this.messages = messages;
-    this.abort = abort;
-    this.commandScheduler = TestCommandScheduler.of(runners, scheduler, random, this);
+  /** Creates the load and starts discovering the commands in {@code runners}. */
+  public CommandLoad(List<CommandRunner> runners, RandomGenerator random, RunLog log) {
+    this.log = log;
+    this.commandScheduler = TestCommandScheduler.of(runners, log.scheduler(), random, this);
+    log.on(Stopped.class, event -> stop());
   }
 
   /**
@@ -133,11 +119,10 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
             Cause.COMMAND,
             "%s runs after the rollback, so it does not check the new version; if it leaves the data usable, rename it to %s"
                 .formatted(command, command.file().replaceFirst("_", "_repeatable_")));
-    recorder.record(
-        NemesisEvents.event(scheduler.nowNanos(), Property.EVENT_FUNCTION, property.json()));
+    log.append(new Observed(Property.EVENT_FUNCTION, property.json()));
   }
 
-  public void stop() {
+  private void stop() {
     stopped.complete(null);
     var unused = commandScheduler.thenAccept(TestCommandScheduler::cancel);
   }
@@ -163,7 +148,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       result
           .missingProgram()
           .filter(unused -> commandsWarnedOfMissingProgram.add(command))
-          .ifPresent(line -> messages.accept("warning: " + command + " printed '" + line + "'"));
+          .ifPresent(line -> log.announce("warning: " + command + " printed '" + line + "'"));
     } else if (isFirst || result.couldNotExecute()) {
       String error =
           "%s exited with code %d%s"
@@ -171,7 +156,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       record(process, EventType.FAIL, command, null, CommandsChecker.setupFailed(error));
       abortSetup(error);
     } else {
-      messages.accept(command + " exited with code " + result.exitCode());
+      log.announce(command + " exited with code " + result.exitCode());
       record(
           process,
           EventType.FAIL,
@@ -183,12 +168,12 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
 
   /** Stops the run, because later failures would say nothing about the system. */
   private void abortSetup(String error) {
-    abort.accept(CommandsChecker.SETUP_ERROR + error);
+    log.append(new StopRequested(Cause.COMMAND, CommandsChecker.SETUP_ERROR + error));
   }
 
   @Override
   public void skipped(TestCommand command, String reason) {
-    messages.accept(command + " could not be run: " + reason);
+    log.announce(command + " could not be run: " + reason);
     int process = currentProcessOfSlot(PROCESS_STRIDE - 1);
     record(process, EventType.INVOKE, command, null, null);
     record(process, EventType.FAIL, command, null, CommandsChecker.missed(reason));
@@ -204,16 +189,10 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       TestCommand command,
       @Nullable String runnerName,
       @Nullable OperationError error) {
-    recorder.record(
-        new Event(
-            scheduler.nowNanos(),
-            process,
-            type,
-            command.file(),
-            null,
-            Json.NULL,
-            runnerName,
-            error,
-            null));
+    long now = log.scheduler().nowNanos();
+    log.append(
+        new ClientEvent(
+            new Event(
+                now, process, type, command.file(), null, Json.NULL, runnerName, error, null)));
   }
 }

@@ -4,7 +4,8 @@ import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.RestartGate;
-import dev.faultline.harness.run.health.ProgressMonitor;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.Trickle;
 import dev.faultline.harness.run.load.OutageTracker.Outage;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /**
  * Delays restarts during an outage that no fault explains, because a restart would cure a leak or a
@@ -29,8 +29,8 @@ public final class OutageWait implements RestartGate {
   private final OutageTracker tracker;
   private final Trickle trickle;
   private final Duration timeout;
-  private final ProgressMonitor.Host run;
-  private final Consumer<String> console;
+  private final RunLog log;
+  private final Runnable stopBackgroundFaults;
   private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
   private final List<Outage> awaited = new ArrayList<>();
 
@@ -40,14 +40,14 @@ public final class OutageWait implements RestartGate {
       OutageTracker tracker,
       Trickle trickle,
       Duration timeout,
-      ProgressMonitor.Host run,
-      Consumer<String> console) {
+      RunLog log,
+      Runnable stopBackgroundFaults) {
     this.scheduler = scheduler;
     this.tracker = tracker;
     this.trickle = trickle;
     this.timeout = timeout;
-    this.run = run;
-    this.console = console;
+    this.log = log;
+    this.stopBackgroundFaults = stopBackgroundFaults;
   }
 
   /** Returns a future that completes if the main phase must end because an outage lasts. */
@@ -75,7 +75,7 @@ public final class OutageWait implements RestartGate {
   /** Forgets the awaited outages that have ended, and all if the rest may be chance. */
   private boolean isOutageOngoing() {
     awaited.retainAll(tracker.ongoing());
-    if (!OutageTracker.areSignificant(awaited) || run.excuse().isPresent()) {
+    if (!OutageTracker.areSignificant(awaited) || log.state().excuse().isPresent()) {
       awaited.clear();
     }
     return !awaited.isEmpty();
@@ -86,12 +86,12 @@ public final class OutageWait implements RestartGate {
     if (!isOutageOngoing()) {
       return CompletableFuture.completedFuture(true);
     }
-    console.accept("delaying a restart: " + awaited.getFirst() + " keeps failing");
+    log.announce("delaying a restart: " + awaited.getFirst() + " keeps failing");
     CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
     // The last quarter has full load again, so that a rare operation is attempted.
     trickle.awaitReplica(scheduler.nowNanos(), timeout);
     // A background fault could prolong the outage, or restart the node.
-    run.stopBackgroundFaults();
+    stopBackgroundFaults.run();
     poll(scheduler.nowNanos(), isOpen);
     return isOpen;
   }
@@ -115,9 +115,10 @@ public final class OutageWait implements RestartGate {
       String reason =
           "the remaining faults were skipped, because %s kept failing with no fault active"
               .formatted(awaited.getFirst());
-      run.record(
-          Property.EVENT_FUNCTION,
-          Property.notShown("fault plan completes", Cause.PLAN, reason).json());
+      log.append(
+          new Observed(
+              Property.EVENT_FUNCTION,
+              Property.notShown("fault plan completes", Cause.PLAN, reason).json()));
       isOpen.complete(false);
       timedOut.complete(true);
     }

@@ -16,7 +16,9 @@ import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.stats.StatsChecker;
-import dev.faultline.results.WallClockAnchor;
+import dev.faultline.harness.run.events.RunEvent.MainPhaseBegan;
+import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
+import dev.faultline.harness.run.events.RunEvent.Unrecovered;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,15 +70,16 @@ class ChaosHistoryTest {
   /** A run of clients at 1 s, 10 s and 20 s whose cluster does not recover after 15 s. */
   @BeforeEach
   void recordARun() throws IOException {
-    write(NemesisEvents.clock(new WallClockAnchor(BEGIN, 0)));
-    write(NemesisEvents.mainPhase(0, List.of(), 1, List.of()));
+    write(NemesisEvents.of(0, NemesisEvents.clock(BEGIN)));
+    write(NemesisEvents.of(0, new MainPhaseBegan(List.of(), 1, List.of())));
     write(1, 1);
     write(10, 1);
-    write(NemesisEvents.phase(seconds(15), "heal"));
+    write(NemesisEvents.of(seconds(15), new PhaseBegan("heal")));
     write(20, 1);
     write(
-        NemesisEvents.unrecovered(seconds(25), "no node leads", List.of(), Optional.empty(), 0, 0));
-    write(NemesisEvents.phase(seconds(26), "end"));
+        NemesisEvents.of(
+            seconds(25), new Unrecovered("no node leads", List.of(), Optional.empty(), 0, 0)));
+    write(NemesisEvents.of(seconds(26), new PhaseBegan("end")));
     file = directory.resolve("history.ndjson");
     Files.writeString(file, lines);
   }

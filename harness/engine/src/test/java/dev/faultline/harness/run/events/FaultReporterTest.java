@@ -12,6 +12,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.run.events.RunEvent.Notice;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
@@ -29,8 +30,10 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,14 +45,14 @@ class FaultReporterTest {
   private final List<Event> history = new ArrayList<>();
   private final List<String> ledger = new ArrayList<>();
   private final List<String> screen = new ArrayList<>();
+  private final RunLog log = new RunLog(new VirtualScheduler(), history::add);
   private final FaultReporter reporter =
-      new FaultReporter(
-          new VirtualScheduler(),
-          history::add,
-          ledger::add,
-          screen::add,
-          FaultReporter.Listener.NONE,
-          ROLES);
+      new FaultReporter(log, ledger::add, ROLES, Optional.empty());
+
+  @BeforeEach
+  void showNotices() {
+    log.on(Notice.class, notice -> screen.add(notice.message()));
+  }
 
   private static FaultRecord isolatedLeader(Effect effect, String detail) {
     Fault fault = new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_LEADER, List.of());
@@ -103,9 +106,9 @@ class FaultReporterTest {
   @Test
   void peopleReadTheNameThatTheyWroteAndAReasonOnlyWhereSomethingWentWrong() {
     reporter.started(isolatedLeader(Effect.PENDING, ""));
-    assertThat(reporter.describeActiveFaults()).isEqualTo("partition:isolate-leader n3");
+    assertThat(log.state().activeFaults()).containsExactly("partition:isolate-leader n3");
     reporter.stopped(isolatedLeader(Effect.EFFECTIVE, "seen by 4 probes"));
-    assertThat(reporter.describeActiveFaults()).isEmpty();
+    assertThat(log.state().activeFaults()).isEmpty();
     reporter.stopped(isolatedLeader(Effect.SKIPPED, "no leader was found"));
     reporter.reportProblem("f1: n3: kill failed");
 

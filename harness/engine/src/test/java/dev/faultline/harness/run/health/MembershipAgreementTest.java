@@ -2,11 +2,9 @@ package dev.faultline.harness.run.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.harness.run.events.RunEvent.Polled;
 import dev.faultline.nemeses.NodeStatus;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MembershipAgreementTest {
@@ -15,11 +13,10 @@ class MembershipAgreementTest {
 
   private boolean isReachedAt(long first, long second) {
     agreement.observe(
-        new ClusterView(
+        new Polled(
             List.of(
                 new NodeStatus("n1", "n1", 1, 0, first), new NodeStatus("n2", "n1", 1, 0, second)),
-            Optional.empty(),
-            Map.of()));
+            false));
     return agreement.isReached();
   }
 

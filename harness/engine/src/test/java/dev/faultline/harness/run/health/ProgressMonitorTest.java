@@ -9,17 +9,20 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.recovery.ProgressCheck;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
+import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.HealthyCluster;
-import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent.Crashed;
+import dev.faultline.harness.run.events.RunEvent.LoadReduced;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.nemeses.NodeStatus;
@@ -229,6 +232,14 @@ class ProgressMonitorTest {
   }
 
   private void run() {
+    RunLog log = new RunLog(loop, history::append);
+    log.on(
+        Observed.class,
+        result -> hasViolation |= !result.function().equals(ProgressCheck.FUNCTION));
+    log.on(LoadReduced.class, load -> setLoadSuspended(load.isReduced()));
+    if (hasCrashedNode) {
+      log.append(new Crashed(new NodeExit("n1", 1)));
+    }
     Nodes nodes = new Nodes();
     if (declaresMembers) {
       nodes.nodes().forEach(node -> members.declare(node, true, true));
@@ -244,15 +255,14 @@ class ProgressMonitorTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),
                 true),
-            loop,
+            log,
             nemesis,
             new Clients(),
             members,
             new Trickle(loop),
-            new Run());
+            this::stopBackgroundFaults);
     ClusterWatch watch = new ClusterWatch(loop, nodes);
-    watch.onView(monitor::observe);
-    watch.watchLeader(leader -> {}, leader -> {});
+    watch.watchLeader(log);
     var unused = nemesis.begin();
     monitor.start();
     loop.runFor(Duration.ofMinutes(2));
@@ -292,35 +302,20 @@ class ProgressMonitorTest {
     }
   }
 
-  private final class Run implements ProgressMonitor.Host, FaultLog {
-    @Override
-    public Optional<Excuse> excuse() {
-      return hasCrashedNode
-          ? Optional.of(Excuse.Kind.CRASH.because("it crashed"))
-          : Optional.empty();
+  private void stopBackgroundFaults() {
+    if (isCausedByBackgroundFaults) {
+      outageEndSeconds = 0;
     }
+  }
 
-    @Override
-    public void stopBackgroundFaults() {
-      if (isCausedByBackgroundFaults) {
-        outageEndSeconds = 0;
-      }
+  private void setLoadSuspended(boolean isSuspended) {
+    if (isCausedByOverload && isSuspended && !isLoadSuspended) {
+      outageEndSeconds = seconds() + 5;
     }
+    isLoadSuspended = isSuspended;
+  }
 
-    @Override
-    public void setFillerSuspended(boolean isSuspended) {
-      if (isCausedByOverload && isSuspended && !isLoadSuspended) {
-        outageEndSeconds = seconds() + 5;
-      }
-      isLoadSuspended = isSuspended;
-    }
-
-    @Override
-    public void record(String function, Json value) {
-      hasViolation |= !function.equals(ProgressCheck.FUNCTION);
-      history.append(NemesisEvents.event(loop.nowNanos(), function, value));
-    }
-
+  private final class Run implements FaultLog {
     @Override
     public void started(FaultRecord fault) {
       faultChangeSeconds.add(seconds());

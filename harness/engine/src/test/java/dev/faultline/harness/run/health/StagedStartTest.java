@@ -7,6 +7,8 @@ import dev.faultline.harness.Loopback;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.HealthyCluster;
+import dev.faultline.harness.run.events.RunEvent.Restarting;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.lifecycle.RestartSetup;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
@@ -34,6 +36,7 @@ class StagedStartTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
+  private final RunLog runLog = new RunLog(scheduler, unused -> {});
   private final List<String> events = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
 
@@ -172,8 +175,8 @@ class StagedStartTest {
             new StartStage("db", "", List.of("n1"), List.of(), List.of()),
             new StartStage("app", "", List.of("n3"), List.of("db"), List.of()));
     crashes = true;
-    new Supervisor(stages, scheduler, cluster, watch, () -> ActiveFaults.NONE, unused -> {})
-        .restarting("n3");
+    var unused = new Supervisor(stages, runLog, cluster, watch, () -> ActiveFaults.NONE);
+    runLog.append(new Restarting("n3"));
     var unused2 = play(cluster.start("n3"));
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     scheduler.after(MINUTE.toNanos(), () -> over.complete(true));
@@ -197,15 +200,15 @@ class StagedStartTest {
 
   private RestartSetup afterRestarts() {
     return new RestartSetup(
-        List.of(step("unseal", "n1")), MINUTE, new SetupRunner(scheduler, cluster, watch));
+        List.of(step("unseal", "n1")), MINUTE, new SetupRunner(scheduler, cluster, watch), runLog);
   }
 
   @Test
   void failuresDuringFaultsAreNoError() {
     RestartSetup setup = afterRestarts();
     failures = 20;
-    setup.restarted("n1");
-    setup.restarted("n2");
+    runLog.append(new Restarting("n1"));
+    runLog.append(new Restarting("n2"));
     while (failures > 1 && scheduler.runNext()) {
       // Each call runs one task.
     }
@@ -217,7 +220,7 @@ class StagedStartTest {
   void aStepThatStillFailsAfterHealingIsAnError() {
     RestartSetup setup = afterRestarts();
     failures = Integer.MAX_VALUE;
-    setup.restarted("n1");
+    runLog.append(new Restarting("n1"));
     assertThat(play(setup.finish()).join().orElseThrow())
         .startsWith("f.yaml:9:3: the setup step for n1 failed");
   }
@@ -226,7 +229,7 @@ class StagedStartTest {
   void aNodeThatStaysDownIsLeftToTheRecoveryCheck() {
     RestartSetup setup = afterRestarts();
     down.add("n1");
-    setup.restarted("n1");
+    runLog.append(new Restarting("n1"));
     assertThat(play(setup.finish())).isCompletedWithValue(Optional.empty());
     assertThat(events).isEmpty();
   }

@@ -10,9 +10,9 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.report.CheckerSuite;
 import dev.faultline.harness.run.report.ExecutionCheck;
@@ -288,17 +288,16 @@ class ClientRollbackTest {
       Scenario scenario = request.scenario();
       CompletionStage<Void> end =
           new RunLifecycle(
-                  request,
-                  environment.scheduler,
-                  this,
-                  CustomFaults.NONE,
-                  new Clients(scenario.load().timeout()),
-                  new Clients(ClientLoad.longTimeout(scenario)),
-                  () -> completedFuture(null),
-                  history::append,
-                  environment,
+                  new RunContext(
+                      request,
+                      environment,
+                      this,
+                      new RunLog(environment.scheduler, history::append),
+                      new Clients(scenario.load().timeout()),
+                      new Clients(ClientLoad.longTimeout(scenario))),
                   RunListener.SILENT,
-                  List.of())
+                  List.of(),
+                  () -> completedFuture(null))
               .run();
       environment.scheduler.runFor(Duration.ofMinutes(20));
       assertThat(end).isCompleted();

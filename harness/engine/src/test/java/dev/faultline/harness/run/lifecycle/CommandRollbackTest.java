@@ -11,9 +11,9 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.commands.TestCommandResult;
-import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.CheckerSuite;
 import dev.faultline.harness.run.report.Checkers;
@@ -207,17 +207,16 @@ class CommandRollbackTest {
       HealthClients clients = new HealthClients(this);
       CompletionStage<Void> end =
           new RunLifecycle(
-                  request(rollback),
-                  environment.scheduler,
-                  this,
-                  CustomFaults.NONE,
-                  clients,
-                  clients,
-                  () -> CompletableFuture.completedFuture(null),
-                  history::append,
-                  environment,
+                  new RunContext(
+                      request(rollback),
+                      environment,
+                      this,
+                      new RunLog(environment.scheduler, history::append),
+                      clients,
+                      clients),
                   RunListener.SILENT,
-                  List.of(this))
+                  List.of(this),
+                  () -> CompletableFuture.completedFuture(null))
               .run();
       environment.scheduler.runFor(Duration.ofMinutes(20));
       assertThat(end).isCompleted();

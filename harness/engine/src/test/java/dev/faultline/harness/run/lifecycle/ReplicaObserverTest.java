@@ -9,9 +9,9 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.replicas.ReplicaChecker;
-import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -164,17 +164,16 @@ class ReplicaObserverTest {
     try (RunSetup setup = RunSetup.of(scenario)) {
       CompletionStage<?> result =
           new RunLifecycle(
-                  setup.request(),
-                  environment.scheduler,
-                  new Nodes(),
-                  CustomFaults.NONE,
-                  new Clients(),
-                  new Clients(),
-                  () -> CompletableFuture.completedFuture(null),
-                  history::append,
-                  environment,
+                  new RunContext(
+                      setup.request(),
+                      environment,
+                      new Nodes(),
+                      new RunLog(environment.scheduler, history::append),
+                      new Clients(),
+                      new Clients()),
                   RunListener.SILENT,
-                  List.of())
+                  List.of(),
+                  () -> CompletableFuture.completedFuture(null))
               .run();
       environment.scheduler.runFor(Duration.ofMinutes(5));
       assertThat(result).isCompleted();

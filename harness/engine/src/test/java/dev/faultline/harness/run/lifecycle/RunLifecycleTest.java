@@ -26,9 +26,11 @@ import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.run.HealthyCluster;
+import dev.faultline.harness.run.events.RunEvent.ExitReported;
+import dev.faultline.harness.run.events.RunEvent.StopRequested;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.report.CheckerSuite;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.harness.run.report.ExecutionCheck;
@@ -91,6 +93,7 @@ class RunLifecycleTest {
   private final VirtualScheduler scheduler = environment.scheduler;
   private final HealthyCluster cluster = new HealthyCluster();
   private final HistoryBuilder history = new HistoryBuilder();
+  private final RunLog log = new RunLog(scheduler, history::append);
   private final Memory clients = new Memory();
   private GivenOptions options = GivenOptions.NONE;
 
@@ -364,7 +367,8 @@ class RunLifecycleTest {
     cluster.killFails = true;
     RunLifecycle life = life(KILL_ONE);
     scheduler.after(
-        Duration.ofMillis(2_051).toNanos(), () -> life.nodeExited(new NodeExit("n2", 1)));
+        Duration.ofMillis(2_051).toNanos(),
+        () -> log.post(new ExitReported(new NodeExit("n2", 1))));
     var unused = life.run();
     scheduler.runUntilIdle();
     assertThat(verdict())
@@ -522,7 +526,7 @@ class RunLifecycleTest {
     RunLifecycle life = life(KILL_ONE);
     CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(3));
-    life.stop(Cause.UNFINISHED, "interrupted");
+    log.post(new StopRequested(Cause.UNFINISHED, "interrupted"));
     scheduler.runUntilIdle();
     assertThat(result).isCompleted();
     assertThat(said("stopped", "reason")).isEqualTo(Json.of("interrupted"));
@@ -538,7 +542,7 @@ class RunLifecycleTest {
     CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
-    life.stop(Cause.UNFINISHED, "interrupted");
+    log.post(new StopRequested(Cause.UNFINISHED, "interrupted"));
     scheduler.runFor(Duration.ofSeconds(7));
     assertThat(result).isCompleted();
     assertThat(verdict()).isInstanceOf(Verdict.Unknown.class);
@@ -549,8 +553,8 @@ class RunLifecycleTest {
     RunLifecycle life = life(FaultPlan.EMPTY);
     CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(3));
-    life.nodeExited(new NodeExit("n2", 137));
-    life.nodeExited(new NodeExit("n2", 137));
+    log.post(new ExitReported(new NodeExit("n2", 137)));
+    log.post(new ExitReported(new NodeExit("n2", 137)));
     scheduler.runUntilIdle();
     assertThat(result).isCompleted();
     assertThat(phases()).containsOnlyOnce("exited");
@@ -572,7 +576,7 @@ class RunLifecycleTest {
         Duration.ofSeconds(4).toNanos(),
         () -> {
           var unused = cluster.kill("n3");
-          life.nodeExited(new NodeExit("n3", 2));
+          log.post(new ExitReported(new NodeExit("n3", 2)));
         });
     var unused = life.run();
     scheduler.runUntilIdle();
@@ -627,17 +631,10 @@ class RunLifecycleTest {
       request = prepared.request().with(plan);
     }
     return new RunLifecycle(
-        request,
-        scheduler,
-        cluster,
-        CustomFaults.NONE,
-        clients,
-        clients,
-        () -> CompletableFuture.completedFuture(null),
-        history::append,
-        environment,
+        new RunContext(request, environment, cluster, log, clients, clients),
         RunListener.SILENT,
-        List.of());
+        List.of(),
+        () -> CompletableFuture.completedFuture(null));
   }
 
   private List<String> phases() {

@@ -8,6 +8,9 @@ import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.run.events.RunEvent.StopRequested;
+import dev.faultline.harness.run.events.RunEvent.Stopped;
+import dev.faultline.harness.run.events.RunLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,19 +68,16 @@ class CommandLoadTest {
   void onlySetupErrorsStopTheRun(int first, int anytime, String expected) {
     VirtualScheduler scheduler = new VirtualScheduler();
     List<String> calls = new ArrayList<>();
-    CompletableFuture<String> abort = new CompletableFuture<>();
+    RunLog log = new RunLog(scheduler, unused -> {});
     CommandLoad load =
-        new CommandLoad(
-            List.of(new Commands(first, anytime)),
-            scheduler,
-            new Seed(1).random(),
-            unused -> {},
-            unused -> {},
-            abort::complete);
-    var unused =
-        abort.thenAccept(why -> {
-          calls.add(why);
-          load.stop();
+        new CommandLoad(List.of(new Commands(first, anytime)), new Seed(1).random(), log);
+    log.on(
+        StopRequested.class,
+        request -> {
+          if (log.state().isRunning()) {
+            calls.add(request.reason());
+            log.append(new Stopped(request.cause(), request.reason()));
+          }
         });
     CompletionStage<?> work =
         load.runMainPhase(

@@ -12,6 +12,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,7 @@ class ExecutionCheckTest {
   void aRunThatWasKilledDuringItsFinalReadsIsUnfinished() {
     HistoryBuilder history = new HistoryBuilder();
     List.of(Phase.MAIN, Phase.HEAL, Phase.RECOVERED, Phase.FINAL)
-        .forEach(phase -> history.append(NemesisEvents.phase(0, phase)));
+        .forEach(phase -> history.append(NemesisEvents.of(0, new PhaseBegan(phase))));
     assertThat(
             RunProperties.of(ExecutionCheck.OF_HISTORY.complete(List.of(), history.build()))
                 .notShown())

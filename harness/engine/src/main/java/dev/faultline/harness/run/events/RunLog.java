@@ -1,0 +1,76 @@
+package dev.faultline.harness.run.events;
+
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.RunEvent.Asserted;
+import dev.faultline.harness.run.events.RunEvent.ClientEvent;
+import dev.faultline.harness.run.events.RunEvent.Completed;
+import dev.faultline.harness.run.events.RunEvent.Notice;
+import dev.faultline.harness.run.events.RunEvent.Stored;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The log of a run, through which its parts communicate. Appending an event writes it to the
+ * history, updates the {@link RunState}, and then calls the views of its type in the order of their
+ * registration. It schedules no task, so adding a view changes no simulated run.
+ *
+ * <p>Confined to the scheduler's thread, except for {@link #post}.
+ */
+public final class RunLog {
+  private final Scheduler scheduler;
+  private final Recorder history;
+  private final RunState state = new RunState();
+  private final Map<Class<?>, List<Consumer<RunEvent>>> viewsByType = new HashMap<>();
+
+  public RunLog(Scheduler scheduler, Recorder history) {
+    this.scheduler = scheduler;
+    this.history = history;
+  }
+
+  /** Returns the event loop of the run, whose clock times the events. */
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public RunState state() {
+    return state;
+  }
+
+  /** Passes all further events of the record class {@code type} to {@code view}. */
+  public <E extends Record & RunEvent> void on(Class<E> type, Consumer<E> view) {
+    viewsByType
+        .computeIfAbsent(type, unused -> new ArrayList<>())
+        .add(event -> view.accept(type.cast(event)));
+  }
+
+  /** Passes all further operations of the clients to {@code view} when they complete. */
+  public void onCompleted(Consumer<FinishedOperation> view) {
+    on(Completed.class, event -> view.accept(event.operation()));
+  }
+
+  /** Appends {@code event}. After the end, only clients and assertions can still report. */
+  public void append(RunEvent event) {
+    if (state.hasEnded() && !(event instanceof ClientEvent || event instanceof Asserted)) {
+      return; // For example, a node that refuses its rollback very late may still be restarting.
+    }
+    if (event instanceof Stored stored) {
+      history.record(NemesisEvents.of(scheduler.nowNanos(), stored));
+    }
+    state.apply(scheduler.nowNanos(), event);
+    viewsByType.getOrDefault(event.getClass(), List.of()).forEach(view -> view.accept(event));
+  }
+
+  /** Appends {@code event} in a task of its own. Any thread may call this. */
+  public void post(RunEvent event) {
+    scheduler.post(() -> append(event));
+  }
+
+  public void announce(String message) {
+    append(new Notice(message));
+  }
+}
