@@ -104,7 +104,7 @@ final class SetTracker extends StateTracker {
           findingFactory.violation(
               EventualAnomaly.GARBAGE_READ,
               key,
-              () -> describeRead(event, value) + ", but no client added it",
+              () -> describeRead(event, value) + ", but no client had added it",
               event));
     } else if (state.allAdditionsFailed) {
       Supplier<String> claim =

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.history;
 
+import static dev.faultline.checkers.history.OperationError.COMPARE_FAILED;
+
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -30,12 +32,24 @@ final class EventFactory {
           "write cas put set append add remove enqueue push publish produce send broadcast txn"
               .split(" "));
 
-  /** The errors with which Faultline, Maelstrom and Jepsen's tests report a false comparison. */
-  private static final Set<String> COMPARISON_ERRORS =
-      Set.of("precondition-failed", "cas-failed", "cas-mismatch", "mismatch");
-
   /** Maelstrom's error 20, which answers a read or a compare-and-set of an absent key. */
   private static final String KEY_IS_ABSENT = "key-does-not-exist";
+
+  /** The errors with which Maelstrom and Jepsen's tests say why a compare-and-set was refused. */
+  private static final Map<String, String> CODE_BY_CAS_ERROR =
+      Map.of(
+          "precondition-failed",
+          COMPARE_FAILED,
+          "cas-failed",
+          COMPARE_FAILED,
+          "cas-mismatch",
+          COMPARE_FAILED,
+          "mismatch",
+          COMPARE_FAILED,
+          COMPARE_FAILED,
+          COMPARE_FAILED,
+          KEY_IS_ABSENT,
+          OperationError.KEY_ABSENT);
 
   /** The first element of a list that was printed as text, in EDN or by Python. */
   private static final Pattern LISTED_CODE = Pattern.compile("[\\[(][\\s'\":]*([\\w-]+)");
@@ -112,10 +126,8 @@ final class EventFactory {
       if (f.equals("read") && code.equals(KEY_IS_ABSENT)) {
         type = EventType.OK;
         error = null;
-      } else if (f.equals("cas")
-          && (COMPARISON_ERRORS.contains(code)
-              || (code.equals(KEY_IS_ABSENT) && !hasNull(value)))) {
-        error = new OperationError(OperationError.COMPARE_FAILED, error.message(), true);
+      } else if (f.equals("cas") && CODE_BY_CAS_ERROR.containsKey(code)) {
+        error = new OperationError(CODE_BY_CAS_ERROR.get(code), error.message(), true);
       }
     }
     Json.Obj meta = fields.meta instanceof Json.Obj members ? members : null;
@@ -282,12 +294,6 @@ final class EventFactory {
               definite);
       default -> new OperationError(type.word(), JsonWriter.toString(error), definite);
     };
-  }
-
-  /** Returns whether the argument of a compare-and-set mentions the absent value. */
-  private static boolean hasNull(Json value) {
-    return value instanceof Json.Null
-        || Members.elements(value).stream().anyMatch(EventFactory::hasNull);
   }
 
   static @Nullable String nodeName(Json node) {

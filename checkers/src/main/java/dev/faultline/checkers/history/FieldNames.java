@@ -1,7 +1,6 @@
 package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.mapping.Mapping;
-
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +25,7 @@ enum FieldNames {
   TIME("time|t|ts|timestamp|at|date", Suffix.TIME),
   EVENT("type|event|kind|phase|stage", "(type)?"),
   PAIR("id|opid|operationid|requestid|reqid|callid|uuid|seq|i", ""),
-  ARGUMENT("(input|in|arg|write|put)?(value|val|v)|argument|args?|input|data|element|item", ""),
+  ARGUMENT("(input|in|arg|write|put)?(value|val|v)|argument|args?|input|data|element", ""),
   OLD("old|from|expected|expect|compare", "(value)?"),
   NEW("new|to|next|desired", "(value)?"),
   RESULT("(output|out|result|read)(value|val)?|answer|ret|returned|response|reply|got|res", ""),

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MappedEvents {
   private static final Json INVOKE = Json.of(EventType.INVOKE.word());
-  private static final Json MISMATCH = Json.of(OperationError.COMPARE_FAILED);
 
   private record Invocation(
       MappedRow row, Json process, Mapping.@Nullable FunctionRule rule, String f, Json argument) {}
@@ -120,8 +119,9 @@ final class MappedEvents {
         event.eventType() == EventType.OK ? Mapping.Outcome.OK : Mapping.Outcome.INFO;
     if (mapping.invoke() != null || !mapping.outcomes().isEmpty()) {
       outcome = row.over(invocation.row()).outcome();
-      event.type = Json.of(MappedRow.typeOf(outcome).word());
-      event.error = outcome == Mapping.Outcome.MISMATCH ? MISMATCH : Json.NULL;
+      event.type = Json.of(MappedRow.typeOf(outcome, invocation.f()).word());
+      OperationError error = MappedRow.errorOf(outcome, invocation.f());
+      event.error = error == null ? Json.NULL : Json.of(error.code());
       event.value = outcome == Mapping.Outcome.ABSENT ? Json.NULL : event.value;
     }
     if (invocation.rule() != null) {

@@ -14,8 +14,6 @@ import java.util.Optional;
 
 /** Applies a mapping to a file with one row per operation. Only the times determine the order. */
 final class MappedOperations {
-  private static final OperationError MISMATCH =
-      new OperationError(OperationError.COMPARE_FAILED, "another value was there", true);
 
   private final Mapping mapping;
   private final Template call;
@@ -98,12 +96,12 @@ final class MappedOperations {
         new Event(
             0,
             0,
-            MappedRow.typeOf(outcome),
+            MappedRow.typeOf(outcome, f),
             f,
             keys.name(row.key(rule)),
             row.result(rule, f, argument, outcome),
             EventFactory.nodeName(row.get(mapping.node())),
-            outcome == Mapping.Outcome.MISMATCH ? MISMATCH : null,
+            MappedRow.errorOf(outcome, f),
             null);
     timeline.add(row.get(mapping.client()), callTime, returnTime, argument, completion);
     return completion;

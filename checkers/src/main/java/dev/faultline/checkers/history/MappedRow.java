@@ -28,6 +28,9 @@ record MappedRow(Mapping mapping, Json[] fields) {
       Set.of("cas", "add", "remove", "acquire", "release");
   private static final Set<String> IGNORE_SUMS = Set.of("counter", "number-register");
 
+  private static final OperationError MISMATCH =
+      new OperationError(OperationError.COMPARE_FAILED, "another value was there", true);
+
   /** Returns the row, or null if the mapping skips it. It must not have any other fields. */
   static @Nullable MappedRow of(Mapping mapping, Map<String, Json> row) {
     List<String> others = new ArrayList<>(0);
@@ -158,12 +161,20 @@ record MappedRow(Mapping mapping, Json[] fields) {
         || (f.equals("add") && (model.endsWith("=after") || model.endsWith("=before")));
   }
 
-  static EventType typeOf(Mapping.Outcome outcome) {
+  static EventType typeOf(Mapping.Outcome outcome, String f) {
     return switch (outcome) {
-      case OK, ABSENT -> EventType.OK;
+      case OK, ABSENT -> errorOf(outcome, f) == null ? EventType.OK : EventType.FAIL;
       case FAIL, MISMATCH -> EventType.FAIL;
       case INFO -> EventType.INFO;
     };
+  }
+
+  /** Returns why a conditional update was refused, or null if the outcome is no refusal. */
+  static @Nullable OperationError errorOf(Mapping.Outcome outcome, String f) {
+    if (outcome == Mapping.Outcome.ABSENT && Synonyms.canonical(f).equals("cas")) {
+      return new OperationError(OperationError.KEY_ABSENT, "the key did not exist", true);
+    }
+    return outcome == Mapping.Outcome.MISMATCH ? MISMATCH : null;
   }
 
   /** Returns the fields of this completion, with those of its invocation where it has none. */

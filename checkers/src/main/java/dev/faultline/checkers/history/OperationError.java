@@ -16,6 +16,9 @@ public record OperationError(String code, String message, boolean definite) {
    */
   public static final String COMPARE_FAILED = "compare-failed";
 
+  /** The code of a compare-and-set that failed because its key did not exist. */
+  public static final String KEY_ABSENT = "key-absent";
+
   /**
    * The code of a complete answer that claims success, but whose data is damaged. A run with such
    * an answer does not pass.

@@ -195,7 +195,7 @@ final class CounterBounds {
             ? "but at most " + addedSinceBaseline + " can have been added"
             : "but additions totalling " + addedSinceBaseline + " had been acknowledged")
         + (baseline == NONE
-            ? (start == 0 ? "" : " since it started at " + start)
+            ? (start == 0 && !tooHigh ? "" : " since it started at " + start)
             : " since " + formatter.describeAt(earlier, "read " + sums[baseline]));
   }
 

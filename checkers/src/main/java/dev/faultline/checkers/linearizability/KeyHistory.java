@@ -102,6 +102,14 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
     int completion = history.counterpart(invocation);
     EventType completionType =
         completion < 0 || indeterminate.get(invocation) ? EventType.INFO : history.type(completion);
+    if (completionType == EventType.FAIL
+        && hasError(completion, OperationError.KEY_ABSENT)
+        && (model instanceof Register
+            || model instanceof MapEntry
+            || model instanceof NumberRegister)) {
+      Call read = new Call("read", Json.NULL, Json.NULL, Call.Answer.OK);
+      return new TimedOperation(invocation, completion, model.normalize(read, 0));
+    }
     Json value = completionType == EventType.OK ? history.value(completion) : Json.NULL;
     Call.Answer answer =
         switch (completionType) {
@@ -129,9 +137,14 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
     return model.isRefused(new Call(function, history.value(invocation), result, Call.Answer.OK));
   }
 
-  private boolean isRefused(int failCompletionEvent) {
-    OperationError error = history.error(failCompletionEvent);
-    return error != null && error.code().equals(OperationError.COMPARE_FAILED);
+  private boolean isRefused(int failure) {
+    return hasError(failure, OperationError.COMPARE_FAILED)
+        || hasError(failure, OperationError.KEY_ABSENT);
+  }
+
+  private boolean hasError(int failure, String code) {
+    OperationError error = history.error(failure);
+    return error != null && error.code().equals(code);
   }
 
   /**

@@ -134,7 +134,8 @@ final class UnusedValues {
   }
 
   private static String describe(Model<?> model, String f, String part, Json value) {
-    return "the model %s does not use the %s %s of %s; choose one that does, or use a mapping that gives %s no %s"
-        .formatted(model.name(), part, OperationFormatter.abbreviatedJson(value), f, f, part);
+    String meaning = part.equals("result") ? "an outcome" : "the key";
+    return "the model %s does not use the %s %s of %s; choose one that does, or use a mapping that makes it %s, or ignores it if it means nothing"
+        .formatted(model.name(), part, OperationFormatter.abbreviatedJson(value), f, meaning);
   }
 }

@@ -44,7 +44,8 @@ public final class ModelTable {
   private static final List<Candidate> REGISTERS =
       List.of(
           new Linearizable("cas-register", "keys start empty; with cas-register=0, as 0"),
-          new Linearizable("cas-register=found", "each key starts with the value first read"));
+          new Linearizable(
+              "cas-register=found", "each key starts with a value read before any write"));
 
   /** The models of register transactions whose written values need not be unique. */
   public static final List<Candidate> MULTI_REGISTERS =
@@ -238,7 +239,7 @@ public final class ModelTable {
       return readsCollections && !writesCollections ? List.of() : REGISTERS;
     }
     Candidate counter = new Linearizable("counter", "starts at 0; with counter=10, at 10");
-    Candidate found = new Linearizable("counter=found", "starts with the value first read");
+    Candidate found = new Linearizable("counter=found", "starts with a value read before any add");
     if (callsOnly("add read add-and-get") && calls("add-and-get")) {
       return List.of(counter, found);
     }

@@ -63,7 +63,7 @@ class ForeignHistoriesTest {
         "write 1 -> ok 1; read null -> fail null [:key-does-not-exist x] | INVALID",
         "read null -> fail null [:key-does-not-exist x]; write 1 -> ok 1 | VALID",
         "write [7,1] -> ok [7,1]; read [7,null] -> fail [7,null] key-does-not-exist | INVALID",
-        "write 1 -> ok 1; cas [1,2] -> fail [1,2] key-does-not-exist | INVALID",
+        "write 1 -> ok 1; cas [3,2] -> fail [3,2] key-does-not-exist | INVALID",
         "cas [null,2] -> fail [null,2] key-does-not-exist; read null -> ok null | VALID",
         "write 1 -> ok 1; read null -> fail null timeout; read null -> ok 1 | VALID",
         "write 1 -> ok 1; cas [1,2] -> fail [1,2] [:precondition-failed 1] | INVALID",
@@ -87,6 +87,29 @@ class ForeignHistoriesTest {
     Path file = Files.writeString(directory.resolve("history.tsv"), table);
 
     CheckResult result = HistoryFile.open(file).check(new AutomaticChecker());
+    assertThat(result.verdict().word()).as(result.summary()).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, INVALID", "5, 6, VALID"})
+  void aCompareAndSetOfAnAbsentKeyChangesNothingAndShowsThatItIsAbsent(
+      int writeStart, int writeEnd, String verdict) throws IOException {
+    Path table =
+        Files.writeString(
+            directory.resolve("history.csv"),
+            "op,old,new,start,end,status\nwrite,,1,%d,%d,ok\ncas,7,8,3,4,missing\n"
+                .formatted(writeStart, writeEnd));
+    Path mapping =
+        Files.writeString(
+            directory.resolve("map.yaml"),
+            """
+            {"model": "cas-register", "time": {"call": ".start", "return": ".end"},
+             "functions": [{"when": {".op": "write"}, "f": "write", "argument": ".new"},
+                           {"f": "cas", "argument": [".old", ".new"]}],
+             "outcomes": [{"when": {".status": "missing"}, "is": "absent"}, {"is": "ok"}]}
+            """);
+
+    CheckResult result = HistoryFile.open(table, mapping).check(new AutomaticChecker());
     assertThat(result.verdict().word()).as(result.summary()).isEqualTo(verdict);
   }
 
