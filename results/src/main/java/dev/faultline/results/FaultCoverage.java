@@ -1,6 +1,6 @@
 package dev.faultline.results;
 
-import dev.faultline.checkers.compat.StoredObservations;
+import dev.faultline.checkers.faults.FaultObservations;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
@@ -54,8 +54,7 @@ public final class FaultCoverage {
               .formatted(
                   NumberText.count(steps.size(), "fault"),
                   Members.text(steps.getFirst(), "id"),
-                  StoredObservations.fromStored(
-                      Members.text(steps.getFirst(), StoredObservations.MEMBER))));
+                  FaultObservations.read(steps.getFirst())));
     }
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }

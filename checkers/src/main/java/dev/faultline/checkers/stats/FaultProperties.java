@@ -3,7 +3,7 @@ package dev.faultline.checkers.stats;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
-import dev.faultline.checkers.compat.StoredObservations;
+import dev.faultline.checkers.faults.FaultObservations;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -93,9 +93,7 @@ record FaultProperties(History history, FaultWindows faults) {
   }
 
   private boolean lacksProbe(FaultWindow window) {
-    return window.isStopped()
-        && StoredObservations.fromStored(observationSinceStart(window))
-            .contains(StoredObservations.NO_PROBE);
+    return window.isStopped() && observationSinceStart(window).contains(FaultObservations.NO_PROBE);
   }
 
   /**
@@ -107,7 +105,6 @@ record FaultProperties(History history, FaultWindows faults) {
     windows.stream()
         .filter(FaultWindow::isStopped)
         .map(this::observationSinceStart)
-        .map(StoredObservations::fromStored)
         .filter(observation -> !observation.isEmpty())
         .forEach(observation -> counts.merge(observation, 1, Integer::sum));
     return counts.entrySet().stream()
@@ -125,9 +122,8 @@ record FaultProperties(History history, FaultWindows faults) {
    * event, such as which node was leader.
    */
   private String observationSinceStart(FaultWindow window) {
-    String before =
-        Members.text(history.value(window.startEvent()), StoredObservations.MEMBER) + "; ";
-    String observation = Members.text(history.value(window.stopEvent()), StoredObservations.MEMBER);
+    String before = FaultObservations.read(history.value(window.startEvent())) + "; ";
+    String observation = FaultObservations.read(history.value(window.stopEvent()));
     return observation.startsWith(before) ? observation.substring(before.length()) : observation;
   }
 }

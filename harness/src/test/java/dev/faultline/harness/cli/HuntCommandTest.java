@@ -127,12 +127,16 @@ class HuntCommandTest {
 
   @Tag("nightly")
   @Test
-  void aRegressionRunOfAnotherBuildIsVaried() throws Exception {
+  void aRegressionRunOfAnotherBuildOrSimulationIsVaried() throws Exception {
     String run =
         "./faultline run --cluster simulated --nodes 1 --duration 1s --rate 20 --faults none";
     Files.writeString(
         directory.resolve("regressions.txt"),
-        run + " --seed 1  # build 00c0ffee: lost\n" + run + " --seed 2  # lost\n");
+        String.join(
+            "\n",
+            run + " --disk-model all --seed 1  # build 00c0ffee: lost",
+            run + " --disk-model all --seed 2  # lost",
+            run + " --disk-model all --emulation v2 --seed 3  # lost\n"));
     Ran hunt =
         hunt(
             new String[] {"--duration", "1s", "--rate", "50", "--faults", "none", "--seed", "1"},
@@ -140,9 +144,9 @@ class HuntCommandTest {
             "1");
     assertThat(hunt.err())
         .containsIgnoringWhitespaces(
-            "replayed 2 of 2 runs",
-            "0 failed; 1 had no violation after a change of the build, so 10 variations");
-    assertThat(hunt.out()).contains("13 runs in ");
+            "replayed 3 of 3 runs",
+            "0 failed; 2 had no violation after a change of the build, so 20 variations");
+    assertThat(hunt.out()).contains("24 runs in ");
   }
 
   /** They take another JVM, and perhaps jars that are not there. */

@@ -1,6 +1,6 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.checkers.compat.StoredObservations;
+import dev.faultline.checkers.faults.FaultObservations;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.ledger.RunLedger;
@@ -407,6 +407,6 @@ public final class ClusterFaults implements CustomFaults {
                 : hasEffect
                     .map(effect ->
                         new ProbeResult(effect, effect ? "" : "its probe did not detect the fault"))
-                    .orElse(new ProbeResult(true, StoredObservations.NO_PROBE)));
+                    .orElse(new ProbeResult(true, FaultObservations.NO_PROBE)));
   }
 }

@@ -3,6 +3,7 @@ package dev.faultline.harness.hunt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -15,6 +16,7 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.results.migration.EarlierOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -252,7 +254,10 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     StringBuilder runs = new StringBuilder();
     for (int i = 0; i < 1_000; i++) {
-      runs.append(generator.generate(new Seed(i)).texts());
+      runs.append(
+          Maps.transformEntries(
+              generator.generate(new Seed(i)).texts(),
+              (key, text) -> EarlierOptions.originalValue(key.word(), text)));
     }
     assertThat(runs.toString().hashCode()).isEqualTo(1068729800);
   }

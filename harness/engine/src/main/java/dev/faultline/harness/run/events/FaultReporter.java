@@ -1,8 +1,8 @@
 package dev.faultline.harness.run.events;
 
 import dev.faultline.checkers.Cause;
-import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultAttributes;
+import dev.faultline.checkers.faults.FaultObservations;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.json.Json;
@@ -181,7 +181,7 @@ public final class FaultReporter implements FaultLog {
     value.put("detail", Json.of(detail(attributes, fault.targets())));
     value.putAll(attributes.members());
     if (!fault.detail().isEmpty()) {
-      value.put(StoredObservations.MEMBER, Json.of(StoredObservations.toStored(fault.detail())));
+      value.put(FaultObservations.MEMBER, Json.of(fault.detail()));
     }
     Long appliedNanos = appliedNanosById.get(fault.id());
     if (appliedNanos != null) {

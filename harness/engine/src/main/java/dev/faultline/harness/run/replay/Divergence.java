@@ -2,12 +2,10 @@ package dev.faultline.harness.run.replay;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
-import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.SecretMask;
@@ -56,12 +54,7 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
   }
 
   private static boolean isSame(Event stored, Event replayed) {
-    // Earlier releases ended a run without sending its failed requests again.
-    boolean isEnd =
-        stored.isNemesis()
-            && Members.text(stored.value(), "phase").equals(Phase.END)
-            && stored.value().equals(replayed.value());
-    return (isEnd || stored.timeNanos() == replayed.timeNanos())
+    return stored.timeNanos() == replayed.timeNanos()
         && stored.process() == replayed.process()
         && stored.type() == replayed.type()
         && stored.f().equals(replayed.f())
@@ -79,12 +72,7 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
     if (!event.isNemesis() || !(event.value() instanceof Json.Obj value)) {
       return event.value();
     }
-    // Earlier releases recorded a late removal as skipped, in an otherwise identical run.
-    boolean isRemoval = Json.of("member").equals(value.members().get("fault"));
-    return new Json.Obj(
-        Maps.filterKeys(
-            value.members(),
-            name -> NEMESIS_MEMBERS.contains(name) && !(isRemoval && name.equals("effect"))));
+    return new Json.Obj(Maps.filterKeys(value.members(), NEMESIS_MEMBERS::contains));
   }
 
   /** Returns the time of the earlier of the two events. */

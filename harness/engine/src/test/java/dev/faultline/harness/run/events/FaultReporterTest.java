@@ -87,11 +87,11 @@ class FaultReporterTest {
   }
 
   @Test
-  void theHistoryKeepsTheReleasedWordingOfAnObservation() {
+  void theHistoryAndTheScreenHaveTheSameObservation() {
     reporter.stopped(isolatedLeader(Effect.SKIPPED, "other faults masked its effect"));
 
     assertThat(((Json.Obj) history.getFirst().value()).members())
-        .containsEntry("seen", Json.of("other faults hid it"));
+        .containsEntry("seen", Json.of("other faults masked its effect"));
     assertThat(screen).singleElement().asString().endsWith("(other faults masked its effect)");
   }
 

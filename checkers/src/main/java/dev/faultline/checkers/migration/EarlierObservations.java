@@ -1,17 +1,9 @@
-package dev.faultline.checkers.compat;
+package dev.faultline.checkers.migration;
 
 import java.util.List;
 
-/**
- * Keeps the released wording of a fault's observation in histories. A replay must reproduce a
- * stored history exactly, so a reworded phrase is translated when an event is written and read.
- */
-public final class StoredObservations {
-  /** The member of a fault event that holds the observation. */
-  public static final String MEMBER = "seen";
-
-  /** The observation of a custom fault that has no probe. */
-  public static final String NO_PROBE = "the fault started, but has no probe to verify it";
+/** Translates the observations that earlier releases recorded in fault events. */
+public final class EarlierObservations {
 
   private record Phrase(String current, String stored) {}
 
@@ -30,22 +22,14 @@ public final class StoredObservations {
               "it was not in place before its time was up"),
           new Phrase("the fault could not be started: ", "it did not begin: "),
           new Phrase("its probe did not detect the fault", "its probe does not show it"),
-          new Phrase(NO_PROBE, "it began; no probe tells more"),
+          new Phrase(
+              "the fault started, but has no probe to verify it", "it began; no probe tells more"),
           new Phrase(", losesUnsyncedWrites=", ", forgetful="));
 
-  private StoredObservations() {}
-
-  /** Returns {@code text} as a history stores it. */
-  public static String toStored(String text) {
-    String result = text;
-    for (Phrase phrase : PHRASES) {
-      result = result.replace(phrase.current(), phrase.stored());
-    }
-    return result;
-  }
+  private EarlierObservations() {}
 
   /** Returns a stored observation in the current wording. */
-  public static String fromStored(String text) {
+  public static String currentWording(String text) {
     String result = text;
     for (Phrase phrase : PHRASES) {
       result = result.replace(phrase.stored(), phrase.current());
