@@ -1,7 +1,6 @@
 package dev.faultline.harness.system.driver;
 
 import com.google.common.collect.Maps;
-import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.BlockingProbe;
@@ -16,7 +15,6 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.NodeState;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
-import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.grpc.ClientLoop;
@@ -24,14 +22,9 @@ import dev.faultline.workloads.objects.CounterOperation;
 import dev.faultline.workloads.objects.GenerateId;
 import dev.faultline.workloads.objects.ListOperation;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,10 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -359,7 +349,7 @@ public record HttpDriver(
   /** Sends a request that is not for a single key, and blocks until it has the response. */
   HttpResponse<String> sendBlocking(InetSocketAddress node, Request request, Duration timeout)
       throws IOException {
-    RequestSender sender = new RequestSender(Map.of(), timeout);
+    HttpSender sender = new HttpSender(this, Map.of(), timeout);
     try {
       return sender.send(sender.build(node, request, timeout));
     } catch (InterruptedException e) {
@@ -372,7 +362,7 @@ public record HttpDriver(
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new BlockingClients<>(
-        this, new RequestSender(endpoints, timeout), operations(), endpoints, timeout);
+        this, new HttpSender(this, endpoints, timeout), operations(), endpoints, timeout);
   }
 
   /** Returns clients that run on {@code loop} instead of threads. They use TLS if it does. */
@@ -399,7 +389,7 @@ public record HttpDriver(
 
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    RequestSender sender = new RequestSender(endpoints, STATUS_CONNECT_TIMEOUT);
+    HttpSender sender = new HttpSender(this, endpoints, STATUS_CONNECT_TIMEOUT);
     return Objects.requireNonNull(stateQuery)
         .probe(
             outcomeMapper,
@@ -468,193 +458,8 @@ public record HttpDriver(
     return supported;
   }
 
-  /** Sends the requests of operations over the pooled connections of the JDK's HTTP client. */
-  private final class RequestSender implements BlockingClients.Adapter<HttpSession> {
-    private final Map<String, InetSocketAddress> endpoints;
-    private final Map<String, NodeLogins> loginsByOrigin = new ConcurrentSkipListMap<>();
-    private final HttpClient.Builder builder;
-    private final Duration timeout;
-
-    /**
-     * Created on first use: a caller that only asks for the supported operations may be unable to
-     * open sockets.
-     */
-    private @Nullable HttpClient http;
-
-    /** Whether any read has returned a number, which shows that values are located correctly. */
-    private final AtomicBoolean hasReadNumber = new AtomicBoolean();
-
-    RequestSender(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-      this.endpoints = endpoints;
-      // Shorter than the operation timeout, so that a request that was never sent fails definitely.
-      Duration connectTimeout = timeout.multipliedBy(9).dividedBy(10);
-      HttpClient.Builder plain =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(connectTimeout);
-      this.builder = tls == null ? plain : plain.sslContext(tls);
-      this.timeout = timeout;
-    }
-
-    private synchronized HttpClient http() {
-      if (http == null) {
-        http = builder.build();
-      }
-      return http;
-    }
-
-    @Override
-    public HttpSession connect(InetSocketAddress node) {
-      return new HttpSession(
-          origin(node),
-          endpoints,
-          loginsByOrigin.computeIfAbsent(origin(node), unused -> new NodeLogins()));
-    }
-
-    /** Returns the scheme, host and port of the node's URLs. */
-    private String origin(InetSocketAddress node) {
-      return (tls == null ? "http://" : "https://") + NodeAddresses.text(node);
-    }
-
-    @Override
-    public Outcome perform(HttpSession session, Operation operation, BlockingClients.Gate gate)
-        throws IOException, InterruptedException {
-      HttpOperation call = new HttpOperation(HttpDriver.this, session, operation, hasReadNumber);
-      try {
-        return sendAll(call, operation, gate);
-      } catch (IOException | IllegalArgumentException e) {
-        if (!call.keepsState()) {
-          throw e;
-        }
-        // The exception concerns only the last request, and the session remains usable.
-        return call.failure(HttpOperation.error(e, true));
-      }
-    }
-
-    private Outcome sendAll(HttpOperation call, Operation operation, BlockingClients.Gate gate)
-        throws IOException, InterruptedException {
-      long deadlineNanos = System.nanoTime() + timeout.toNanos();
-      while (true) {
-        Optional<Outcome> unsent = call.beforeRequest();
-        if (unsent.isPresent()) {
-          return unsent.get();
-        }
-        if (!call.isPreliminary()) {
-          gate.pass();
-        }
-        String method = call.method();
-        HttpRequest.Builder request =
-            HttpRequest.newBuilder(call.uri())
-                .timeout(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-        call.headers().forEach(request::header);
-        HttpResponse<String> response;
-        try {
-          response =
-              operation.isReadOnly() || call.isPreliminary()
-                  ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
-                  : sendWithoutRetry(request, method, call.body());
-        } catch (IOException e) {
-          throw call.wrapFailure(e);
-        }
-        Optional<Outcome> outcome = call.onResponse(HttpReply.of(response));
-        if (outcome.isPresent()) {
-          return outcome.get();
-        }
-        if (call.wasRedirected()) {
-          gate.redirect(RedirectTargets.nodeAt(call.uri(), endpoints));
-        }
-      }
-    }
-
-    /** Builds a request that belongs to no operation. */
-    private HttpRequest.Builder build(
-        InetSocketAddress node, Request request, Duration requestTimeout) {
-      HttpRequest.Builder built =
-          HttpRequest.newBuilder(URI.create(origin(node) + fixedValues().path(request.path())))
-              .timeout(requestTimeout);
-      headersOf(request).forEach(built::header);
-      String body = fixedValues().body(request.body());
-      return built.method(request.method(), HttpRequest.BodyPublishers.ofString(body));
-    }
-
-    private HttpResponse<String> send(HttpRequest.Builder request)
-        throws IOException, InterruptedException {
-      return http().send(request.build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private HttpResponse<String> sendWithoutRetry(
-        HttpRequest.Builder request, String method, String body)
-        throws IOException, InterruptedException {
-      SingleUseBody single = new SingleUseBody(HttpRequest.BodyPublishers.ofString(body));
-      try {
-        return send(request.method(method, single));
-      } catch (ConnectException | HttpConnectTimeoutException e) {
-        throw single.isSent()
-            ? new IOException(
-                "the request was sent but got no response; reconnecting failed: " + e, e)
-            : e;
-      }
-    }
-
-    @Override
-    public boolean dependsOnNode() {
-      return true;
-    }
-
-    @Override
-    public OperationError error(Exception error, boolean gatePassed) {
-      return HttpOperation.error(error, gatePassed);
-    }
-
-    @Override
-    public void disconnect(HttpSession session) {
-      session.close();
-    }
-
-    @Override
-    public synchronized void close() {
-      if (http != null) {
-        http.shutdownNow();
-      }
-    }
-  }
-
-  /**
-   * A request body that allows only one transmission. The JDK's client retries a GET when the
-   * connection closes without a response, which would apply a write twice.
-   */
-  private static final class SingleUseBody implements HttpRequest.BodyPublisher {
-    private final HttpRequest.BodyPublisher body;
-    private final AtomicBoolean sent = new AtomicBoolean();
-
-    SingleUseBody(HttpRequest.BodyPublisher body) {
-      this.body = body;
-    }
-
-    boolean isSent() {
-      return sent.get();
-    }
-
-    /**
-     * Throws on a second call. The client calls this on each attempt, after connecting and just
-     * before writing the request.
-     */
-    @Override
-    public long contentLength() {
-      if (sent.getAndSet(true)) {
-        throw new IllegalStateException("the connection closed without a response");
-      }
-      return body.contentLength();
-    }
-
-    @Override
-    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
-      body.subscribe(subscriber);
-    }
-  }
-
   /** Returns the values for a request that belongs to no operation. */
-  private HttpTemplate fixedValues() {
+  HttpTemplate fixedValues() {
     return new HttpTemplate(Map.of("prefix", prefix), Map.of());
   }
 

@@ -3,7 +3,6 @@ package dev.faultline.harness.system.driver;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeFailover;
-import dev.faultline.harness.system.driver.SqlDriver.Statement;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,7 +24,7 @@ import java.util.regex.Pattern;
  * @param tableSetup shared by all clients of the run, so that none drops a table that is in use
  */
 record SqlKeyspace(
-    SqlDriver driver, SqlNames names, SqlSchema schema, SqlDriver.TableSetup tableSetup)
+    SqlDriver driver, SqlNames names, SqlSchema schema, SqlTransactions.TableSetup tableSetup)
     implements Keyspace {
 
   /** With these URL parameters, H2 and MariaDB run SQL on every new connection. */
@@ -53,9 +52,9 @@ record SqlKeyspace(
         original.prepare().stream()
             .map(sql -> restrictToRunTables("jdbc.prepare", sql, names))
             .toList();
-    Map<String, Statement> statements = new LinkedHashMap<>(original.statements());
+    Map<String, SqlStatement> statements = new LinkedHashMap<>(original.statements());
     statements.replaceAll((key, statement) -> restrictToRunTables("jdbc." + key, statement, names));
-    Map<String, List<Statement>> custom = new LinkedHashMap<>(original.customStatements());
+    Map<String, List<SqlStatement>> custom = new LinkedHashMap<>(original.customStatements());
     custom.replaceAll((name, list) ->
         list.stream()
             .map(one -> restrictToRunTables("operation or rule '" + name + "'", one, names))
@@ -82,12 +81,12 @@ record SqlKeyspace(
             original.status()),
         names,
         new SqlSchema(names.schema()),
-        new SqlDriver.TableSetup());
+        new SqlTransactions.TableSetup());
   }
 
-  private static Statement restrictToRunTables(
-      String systemFileKey, Statement statement, SqlNames names) {
-    return new Statement(
+  private static SqlStatement restrictToRunTables(
+      String systemFileKey, SqlStatement statement, SqlNames names) {
+    return new SqlStatement(
         restrictToRunTables(systemFileKey, statement.sql(), names),
         statement.parameters(),
         statement.captures());

@@ -437,8 +437,8 @@ class SqlDriverTest {
             null,
             List.of(),
             Map.of(
-                "read", SqlDriver.Statement.of("select 1", List.of()),
-                "write", SqlDriver.Statement.of("select :value", List.of("value"))),
+                "read", SqlStatement.of("select 1", List.of()),
+                "write", SqlStatement.of("select :value", List.of("value"))),
             Map.of(),
             List.of("40", "23"),
             null,
@@ -506,10 +506,10 @@ class SqlDriverTest {
   @Test
   void aCastIsNoParameter() {
     assertThat(
-            SqlDriver.Statement.of(
+            SqlStatement.of(
                 "insert into kv values (:key, :value::int, ':keys')", List.of("key", "value")))
         .isEqualTo(
-            new SqlDriver.Statement(
+            new SqlStatement(
                 "insert into kv values (?, ?::int, ':keys')", List.of("key", "value")));
   }
 
