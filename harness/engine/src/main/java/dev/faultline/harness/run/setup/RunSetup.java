@@ -161,7 +161,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
         loaded
             .plan()
             .filter(unused -> requested.provisionalOptions().isPresent())
-            .orElseGet(() -> cluster.validatedUserOrGeneratedPlan(links, warnings));
+            .orElseGet(() -> new FaultPlanner(cluster).plan(links, warnings));
     if (upgrade.isPresent()) {
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
@@ -301,8 +301,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       return false;
     }
     FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
-    return cluster
-        .validatedUserOrGeneratedPlan(cluster.selectLinkBackend(), new ArrayList<>())
+    return new FaultPlanner(cluster)
+        .plan(cluster.selectLinkBackend(), new ArrayList<>())
         .requiredCapabilities(scenario.cluster().nodes())
         .contains(Capability.CLOCK_RATE);
   }
