@@ -1,16 +1,10 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.faults.DiskLosses;
-import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.logs.LogsChecker;
-import dev.faultline.harness.ByteText;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.Plugins;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
@@ -29,7 +23,6 @@ import dev.faultline.harness.vary.Experiment;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.DiskLossText;
 import dev.faultline.results.JsonFiles;
-import dev.faultline.results.OperationText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
@@ -38,14 +31,12 @@ import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.ExplanationFiles;
 import dev.faultline.results.explain.ExplanationText;
-import dev.faultline.results.explain.Message;
 import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.ControlCharacters;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +66,6 @@ public final class Explainer {
   private static final int MANY_REPLAYS = 30;
 
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final int MAX_VALUE_LENGTH = 200;
 
   private final Consumer<String> progress;
   private final Duration timeLimit;
@@ -165,9 +155,11 @@ public final class Explainer {
     Optional<CauseSearch> search = Optional.empty();
     Optional<Experiments> experiments = Optional.empty();
     List<Explanation.Stack> callTrees = List.of();
-    List<String> exported = new ArrayList<>();
+    List<String> exported = List.of();
     if (replay.isPresent()) {
-      trace = Optional.of(export(replay.get(), files, report, clock, exported, logs));
+      TraceExport export = TraceExport.write(replay.get(), files, report, clock, notes);
+      exported = export.fileNames();
+      trace = Optional.of(export.analyze(replay.get().violation(), sourceLines, logs));
       search = searchCause(replay.get(), trace.get(), logs, isSlow);
       Optional<DecisiveFault> decisive = search.flatMap(CauseSearch::result);
       if (decisive.isPresent()) {
@@ -210,7 +202,7 @@ public final class Explainer {
             violation.nanos(),
             notes,
             diagnosis.complete(story),
-            explainEvidenceOperations(
+            EvidenceOperations.explain(
                 violation, diagnosis.damagedOperation(), trace, report.hasClientProgram()),
             diagnosis.causes(),
             points,
@@ -337,54 +329,6 @@ public final class Explainer {
     return divergence.isPresent() ? Optional.empty() : replay;
   }
 
-  /** Decodes a replay's capture, and writes its files. Their names are added to {@code names}. */
-  private TraceAnalysis export(
-      Replay replay,
-      ExplanationFiles files,
-      RunReport report,
-      WallClockAnchor clock,
-      List<String> names,
-      LogAnalysis logs)
-      throws IOException {
-    Capture capture = replay.capture();
-    if (capture.isTruncated()) {
-      notes.add(
-          "The run is too large to capture: messages and disk calls after %s s are missing. Minimize it further with 'faultline shrink'."
-              .formatted(NumberText.seconds(capture.lastNanos())));
-    }
-    List<CapturedConnection> connections = CapturedConnection.allIn(capture.entries());
-    MessageLog messages;
-    try (URLClassLoader plugins =
-        Plugins.loader(replay.candidate().scenario().cluster().plugins())) {
-      MessageDecoders decoders = MessageDecoders.load(plugins);
-      messages =
-          new MessageLog(
-              capture.entries(),
-              connections,
-              replay.history(),
-              report.hasClientProgram(),
-              decoders);
-      notes.addAll(decoders.failures());
-    }
-    DiskLog disk = new DiskLog(capture.entries());
-    JsonFiles.write(files.messages(), new Message.File(Explanation.VERSION, messages.messages()));
-    names.add(files.messages().getFileName().toString());
-    if (!connections.isEmpty()) {
-      PcapWriter.write(
-          files.pcap(), connections, report.summary().deployment().nodes(), clock::wallAt);
-      names.add(files.pcap().getFileName().toString());
-    }
-    PerfettoWriter.write(files.perfetto(), replay.violation(), messages.messages(), disk);
-    names.add(files.perfetto().getFileName().toString());
-    Violation violation = replay.violation();
-    return new TraceAnalysis(
-        violation,
-        messages,
-        disk,
-        sourceLines,
-        violation.finding().claim() + "\n" + logs.lastLines(violation.nodes()));
-  }
-
   private List<Explanation.Stack> recordCallTrees(Replay replay, TraceAnalysis trace)
       throws IOException {
     try {
@@ -446,55 +390,5 @@ public final class Explainer {
           "The experiments ended after %s: %s"
               .formatted(NumberText.count(runs.getAsInt(), "run"), e.getMessage()));
     }
-  }
-
-  private static List<Explanation.Operation> explainEvidenceOperations(
-      Violation violation,
-      Optional<DamagedOperation> damaged,
-      Optional<TraceAnalysis> trace,
-      boolean hasClientProgram) {
-    History history = violation.history();
-    OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
-    List<Explanation.Operation> operations = new ArrayList<>();
-    for (int invocation :
-        TraceAnalysis.shownOperations(violation, damaged).stream().sorted().toList()) {
-      int completion = history.counterpart(invocation);
-      Json.Obj metadata = completion < 0 ? null : history.meta(completion);
-      int index = history.place(invocation);
-      String route =
-          hasClientProgram && !OperationText.isRerouted(history, invocation)
-              ? trace.flatMap(analysis -> analysis.responder(index)).orElse("")
-              : OperationText.route(history, invocation);
-      operations.add(
-          new Explanation.Operation(
-              index,
-              history.timeNanos(invocation),
-              summarize(text, invocation, route),
-              metadata == null ? "" : ByteText.shorten(JsonWriter.toString(metadata)),
-              violation.impossibleInvocation().equals(Optional.of(invocation)),
-              trace.map(analysis -> analysis.observations(index)).orElse(List.of())));
-    }
-    return operations;
-  }
-
-  /** Describes an operation: {@code client 1 to n2: read k1 7: ok}. */
-  static String summarize(OperationText text, int invocation) {
-    return summarize(text, invocation, OperationText.route(text.history(), invocation));
-  }
-
-  private static String summarize(OperationText text, int invocation, String route) {
-    History history = text.history();
-    String call =
-        String.join(
-            " ",
-            history.f(invocation),
-            Objects.toString(history.key(invocation), ""),
-            text.value(invocation));
-    return "%s%s: %s: %s"
-        .formatted(
-            history.clientName(history.process(invocation)),
-            route.isEmpty() ? "" : " to " + route,
-            call.replace("  ", " ").strip(),
-            OperationText.label(text.outcome(invocation)));
   }
 }

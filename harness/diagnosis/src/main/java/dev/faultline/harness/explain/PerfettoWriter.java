@@ -86,7 +86,7 @@ final class PerfettoWriter {
             history.f(i),
             history.timeNanos(i),
             end < 0 ? endNanos(history) : history.timeNanos(end),
-            "#" + history.place(i) + " " + Explainer.summarize(text, i));
+            "#" + history.place(i) + " " + EvidenceOperations.summarize(text, i));
       }
     }
   }
