@@ -156,6 +156,11 @@ public record RunDirectory(Path path) {
     return path.resolve(HISTORY);
   }
 
+  /** Returns the path of the facts about the run that its history does not contain. */
+  public Path executionJson() {
+    return path.resolve("execution.json");
+  }
+
   public Path resultsJson() {
     return path.resolve("results.json");
   }

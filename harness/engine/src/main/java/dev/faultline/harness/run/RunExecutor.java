@@ -5,7 +5,6 @@ import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.interpreter.Recorder;
@@ -15,9 +14,8 @@ import dev.faultline.harness.run.lifecycle.ClusterPhase;
 import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.report.CheckerSuite;
-import dev.faultline.harness.run.report.EnvironmentLimits;
 import dev.faultline.harness.run.report.ExecutionCheck;
-import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.report.ExecutionFacts;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.compare.MetricsCollector;
 import java.io.IOException;
@@ -31,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,67 +62,32 @@ record RunExecutor(
   Optional<RunRecord> execute(
       RunEnvironment environment, Callable<Recorder> recorder, RecordingSource source)
       throws EnvironmentException, IOException {
-    Optional<ClusterPhase.Result> cluster;
+    ClusterPhase cluster =
+        new ClusterPhase(request, environment, recorder, listener, interruptions, metrics);
     try (environment;
         LogLimiter unused = new LogLimiter(environment.logDirectory())) {
-      cluster = runCluster(environment, recorder);
-    } finally {
-      listener.ended();
-    }
-    if (cluster.isEmpty()) {
-      return Optional.empty();
-    }
-    listener.phase("checking");
-    Recording recording = source.read();
-    Optional<List<CheckResult>> checked =
-        checkUnlessCancelled(
-            recording,
-            new ExecutionCheck(
-                interruptions.failure(),
-                cluster.get().health().overloaded(),
-                EnvironmentLimits.of(request, cluster.get().ignoredFeatures())));
-    listener.ended();
-    History history = recording.history();
-    return checked.map(results -> new RunRecord(history, results, cluster.get()));
-  }
-
-  /** A stuck run ends where it is: its history so far is checked, and its stacks are stored. */
-  private Optional<ClusterPhase.Result> runCluster(
-      RunEnvironment environment, Callable<Recorder> recorder)
-      throws EnvironmentException, IOException {
-    AtomicReference<@Nullable Recorder> opened = new AtomicReference<>();
-    Callable<Recorder> history =
-        () -> {
-          Recorder created = recorder.call();
-          opened.set(created);
-          return created;
-        };
-    try {
-      return environment.awaitUnlessAbandoned(
-          new ClusterPhase(request, environment, history, listener, interruptions, metrics)
-              .execute(),
-          interruptions);
+      if (environment.awaitUnlessAbandoned(cluster.execute(), interruptions).isEmpty()) {
+        return Optional.empty();
+      }
     } catch (StuckRunException e) {
+      // A stuck run ends where it is: its history so far is checked, and its stacks are stored.
       Optional<Path> logs = environment.logDirectory();
       if (logs.isPresent()) {
         Files.writeString(Files.createDirectories(logs.get()).resolve(STACKS_FILE), e.stacks());
       }
       interruptions.abort(Cause.UNFINISHED, e.what() + "; the stacks are in logs/" + STACKS_FILE);
-      try {
-        Recorder open = opened.get();
-        (open == null ? recorder.call() : open).close();
-      } catch (Exception failure) {
-        throw new IOException("cannot write the history of a stuck run", failure);
-      }
-      return Optional.of(
-          new ClusterPhase.Result(
-              RunReport.errorTable(request.system()),
-              Optional.empty(),
-              environment.health(),
-              List.of(),
-              List.of(),
-              List.of()));
+      cluster.closeHistoryOfStuckRun();
+    } finally {
+      listener.ended();
     }
+    listener.phase("checking");
+    Recording recording = source.read();
+    ExecutionFacts facts = cluster.facts();
+    Optional<List<CheckResult>> checked = checkUnlessCancelled(recording, facts.check());
+    listener.ended();
+    return checked.map(results ->
+        new RunRecord(
+            recording.history(), results, facts, cluster.systemVersion(), cluster.hostFiles()));
   }
 
   private Optional<List<CheckResult>> checkUnlessCancelled(

@@ -6,10 +6,10 @@ import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.replay.HostInputs;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.run.report.SimulationWarnings;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.JsonFiles;
 import dev.faultline.results.MaskedEvidence;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.FullDisk;
@@ -55,34 +55,34 @@ final class RunStore {
       data.copyTo(directory, listener);
     }
     boolean isReproducible =
-        request.simulator().isPresent() && run.cluster().nondeterminism().isEmpty();
+        request.simulator().isPresent() && run.facts().nondeterminism().isEmpty();
     RunMetadata metadata =
         new RunMetadata(
             request.scenario(),
             request.system().name(),
             Optional.of(request.links().label()),
-            run.cluster().systemVersion(),
+            run.systemVersion(),
             request.plan().kinds(),
             RunMetadata.VERSION,
             started,
             elapsed,
-            run.cluster().health(),
+            run.facts().health(),
             request.reproduceCommands(),
             keepsTrimmedData ? files.trimData(directory, isReproducible) : Optional.empty(),
-            run.cluster().errorTable());
+            RunReport.errorTable(request.system()));
     ExitCode code =
         isInterrupted && !(verdict instanceof Verdict.Invalid)
             ? ExitCode.INTERRUPTED
             : ExitCode.of(verdict);
     RunReport report =
-        SimulationWarnings.add(
-            new RunReport(metadata, directory, run.history(), run.results(), verdict, code),
-            run.cluster().nondeterminism(),
-            run.cluster().ignoredFeatures());
+        run.facts()
+            .addWarnings(
+                new RunReport(metadata, directory, run.history(), run.results(), verdict, code));
     try {
+      JsonFiles.write(directory.executionJson(), run.facts());
       ProgramChecksums.of(request).write(directory);
       if (request.simulator().isPresent()) {
-        HostInputs.of(request, run.cluster().hostFiles()).write(directory);
+        HostInputs.of(request, run.hostFiles()).write(directory);
       }
       Optional<String> unmasked =
           new MaskedEvidence(directory)

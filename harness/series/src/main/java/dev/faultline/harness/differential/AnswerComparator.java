@@ -131,7 +131,7 @@ public final class AnswerComparator {
     } catch (EnvironmentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    interruptions.failure().ifPresent(failure -> problems.add(failure.detail()));
+    interruptions.failure().ifPresent(failure -> problems.add(failure.reason()));
     return new AnswerSummary(reference, others, accepted)
         .build(
             seed,

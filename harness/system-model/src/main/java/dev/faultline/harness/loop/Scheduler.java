@@ -1,5 +1,8 @@
 package dev.faultline.harness.loop;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
 /**
  * A single-threaded event loop that runs tasks sequentially, at a given time or as soon as
  * possible.
@@ -21,6 +24,13 @@ public interface Scheduler {
   /** Runs {@code task} {@code delayNanos} from now. */
   default Timer after(long delayNanos, Runnable task) {
     return at(nowNanos() + delayNanos, task);
+  }
+
+  /** Returns a future that a task completes after {@code delay}. */
+  default CompletableFuture<Boolean> delay(Duration delay) {
+    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+    after(delay.toNanos(), () -> elapsed.complete(true));
+    return elapsed;
   }
 
   /** Runs {@code task} as soon as possible. Safe from any thread. */

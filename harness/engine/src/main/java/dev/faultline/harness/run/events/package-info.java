@@ -1,6 +1,6 @@
 /**
- * Records faults, phases and assertions as events of the history, and reports the progress of a
- * run.
+ * The log of a run: its typed events, the state that they add up to, and the format in which the
+ * history stores them.
  */
 @NullMarked
 package dev.faultline.harness.run.events;

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until each node of a healed cluster has reached the position that the others had when the
@@ -73,9 +72,9 @@ public final class CatchUpWait {
     if (waiting.isEmpty() || isStopped.getAsBoolean()) {
       return CompletableFuture.completedFuture(lags);
     }
-    CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
-    scheduler.after(INTERVAL.toNanos(), () -> due.complete(null));
-    return due.thenCompose(unused -> poll.get())
+    return scheduler
+        .delay(INTERVAL)
+        .thenCompose(unused -> poll.get())
         .thenCompose(positions -> {
           positions.reportTo(judge, scheduler.nowNanos());
           waiting.entrySet().removeIf(node -> update(node.getKey(), node.getValue()));

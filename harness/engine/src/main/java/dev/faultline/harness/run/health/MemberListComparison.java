@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the member lists of a healed cluster, in which every node is a member.
@@ -45,9 +44,9 @@ public record MemberListComparison(
     if (isStopped.getAsBoolean()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
-    scheduler.after(timeout.toNanos() / REPETITIONS, () -> due.complete(null));
-    return due.thenCompose(unused -> incompleteLists())
+    return scheduler
+        .delay(timeout.dividedBy(REPETITIONS))
+        .thenCompose(unused -> incompleteLists())
         .thenCompose(current ->
             confirm(suspects.stream().filter(current::contains).toList(), roundsLeft - 1));
   }

@@ -7,6 +7,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.recovery.LivenessJudge;
 import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.events.RunEvent.FaultStarted;
@@ -60,6 +61,9 @@ public final class RecoveryWait {
   /** Pauses are shortened so that this many fit into the timeout. */
   private static final int MIN_PAUSES = 10;
 
+  /** One outage delays many concurrent operations, so only those that do not overlap count. */
+  private static final int MIN_SLOW_SUCCESSES = 3;
+
   private static final Operation READ = new Operation.Read(PROBE_KEY);
 
   private final Cluster cluster;
@@ -70,7 +74,9 @@ public final class RecoveryWait {
   /** The nodes whose data was corrupted, which need not recover. */
   private final Set<String> damaged;
 
-  private final ProbeClients clients;
+  private final ClientSource shortSource;
+  private final ClientSource longSource;
+  private final Duration shortTimeout;
   private final ClusterWatch watch;
   private final Operation fallbackProbe;
   private final ServiceBaseline baseline;
@@ -92,6 +98,8 @@ public final class RecoveryWait {
   private final Map<String, ServiceLevel> levelsSinceHealing = new LinkedHashMap<>();
 
   private long healedNanos = Long.MAX_VALUE;
+  private int slowSuccesses;
+  private long lastSlowSuccessNanos;
   private long probeValue;
   private boolean allowsLag;
   private boolean wasLastProbeUnanswered;
@@ -118,7 +126,9 @@ public final class RecoveryWait {
       RunLog log,
       Trickle trickle,
       Cluster cluster,
-      ProbeClients clients,
+      ClientSource shortSource,
+      ClientSource longSource,
+      Duration shortTimeout,
       ClusterWatch watch,
       Optional<Operation> fallbackProbe) {
     this.fallbackProbe = fallbackProbe.orElse(READ);
@@ -128,7 +138,9 @@ public final class RecoveryWait {
     this.diagnosis = new DriverDiagnosis(scheduler);
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
-    this.clients = clients;
+    this.shortSource = shortSource;
+    this.longSource = longSource;
+    this.shortTimeout = shortTimeout;
     this.watch = watch;
     this.baseline = new ServiceBaseline(nodes.size());
     log.onCompleted(this::observe);
@@ -162,7 +174,12 @@ public final class RecoveryWait {
 
   private void observe(FinishedOperation finished) {
     if (finished.invokedNanos() >= healedNanos) {
-      clients.observe(finished);
+      if (finished.wasServed()
+          && finished.invokedNanos() >= lastSlowSuccessNanos
+          && finished.completedNanos() - finished.invokedNanos() > shortTimeout.toNanos()) {
+        slowSuccesses++;
+        lastSlowSuccessNanos = finished.completedNanos();
+      }
       diagnosis.observe(finished.node(), finished.outcome());
       driverStalls.observe(finished.node(), finished.operation().isReadOnly(), finished.outcome());
       if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
@@ -185,12 +202,21 @@ public final class RecoveryWait {
     }
   }
 
+  /**
+   * Returns the clients for probes. A short timeout notices a recovery soon, but a cluster that has
+   * become slow would fail every probe. Probes therefore get the long timeout once the workload's
+   * operations keep succeeding late.
+   */
+  private ClientSource clients() {
+    return slowSuccesses < MIN_SLOW_SUCCESSES ? shortSource : longSource;
+  }
+
   private boolean reportsStatus() {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 
   private boolean probesByHealthCheckOnly() {
-    return clients.current().factory().supports().isEmpty();
+    return clients().factory().supports().isEmpty();
   }
 
   /**
@@ -226,7 +252,7 @@ public final class RecoveryWait {
     }
     List<String> suspects = unrecovered.isEmpty() ? undamaged(nodes) : unrecoveredNodes();
     return diagnosis
-        .excuse(clients.current().factory(), suspects, nextProbe(), healedNanos)
+        .excuse(clients().factory(), suspects, nextProbe(), healedNanos)
         .thenCompose(found -> {
           excuse = found;
           return CompletableFuture.failedFuture(failure);
@@ -337,11 +363,7 @@ public final class RecoveryWait {
     if (!trickle.isActive() || !wasLastProbeUnanswered) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
-    scheduler.after(
-        Comparators.min(MAX_PROBE_PAUSE, timeout.dividedBy(MIN_PAUSES)).toNanos(),
-        () -> due.complete(null));
-    return due;
+    return scheduler.delay(Comparators.min(MAX_PROBE_PAUSE, timeout.dividedBy(MIN_PAUSES)));
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
@@ -465,7 +487,7 @@ public final class RecoveryWait {
     return watch
         .queryAll(
             nodes,
-            clients.current().operationDeadline(),
+            clients().operationDeadline(),
             "an operation through ",
             node -> invokeOnNewClient(node, operation))
         .thenApply(outcomes -> {
@@ -508,8 +530,7 @@ public final class RecoveryWait {
   }
 
   private CompletionStage<Outcome> invokeOnNewClient(String node, Operation operation) {
-    return clients
-        .current()
+    return clients()
         .factory()
         .open(node)
         .thenCompose(
@@ -536,7 +557,6 @@ public final class RecoveryWait {
   }
 
   private boolean isSupported(Operation operation) {
-    return clients.current().factory().supports().stream()
-        .anyMatch(type -> type.isInstance(operation));
+    return clients().factory().supports().stream().anyMatch(type -> type.isInstance(operation));
   }
 }

@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads each node's copy of the data at the end of a run, and finds where two copies diverge. The
@@ -152,9 +151,7 @@ public final class ReplicaComparison {
     if (report.largestAgreeingGroup() == nodes.size() || rounds.size() == MAX_ROUNDS) {
       return CompletableFuture.completedFuture(report);
     }
-    CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
-    scheduler.after(ROUND_INTERVAL.toNanos(), () -> paused.complete(null));
-    return paused.thenCompose(unused -> compare());
+    return scheduler.delay(ROUND_INTERVAL).thenCompose(unused -> compare());
   }
 
   private CompletionStage<Divergence> locateDivergence(Conflict conflict) {

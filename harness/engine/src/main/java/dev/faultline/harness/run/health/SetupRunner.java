@@ -105,7 +105,8 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
                 false);
           }
           Duration next = Comparators.min(retryDelay.multipliedBy(2), MAX_RETRY_DELAY);
-          return completeAfter(retryDelay)
+          return scheduler
+              .delay(retryDelay)
               .thenCompose(
                   unused -> runWithRetries(step, node, isCancelled, attemptNumber + 1, next));
         });
@@ -114,12 +115,6 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
   private static boolean isTimeout(Throwable failure) {
     Throwable cause = StageFailure.cause(failure);
     return cause instanceof TimeoutException || cause instanceof HttpTimeoutException;
-  }
-
-  private CompletionStage<Boolean> completeAfter(Duration delay) {
-    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-    scheduler.after(delay.toNanos(), () -> elapsed.complete(true));
-    return elapsed;
   }
 
   private CompletableFuture<Boolean> runOnce(SetupStep step, String nodeName) {

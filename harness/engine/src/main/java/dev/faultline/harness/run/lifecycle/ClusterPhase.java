@@ -29,7 +29,7 @@ import dev.faultline.harness.run.health.ProgressMonitor;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.load.HealthCommandRunner;
-import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.report.ExecutionFacts;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.model.LogChecks;
@@ -39,7 +39,6 @@ import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.FaultCoverage;
 import dev.faultline.results.NodeRole;
-import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
@@ -67,16 +66,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
  * of this code runs on its event loop.
- *
- * @param history opens the history just before the clients start; may block
  */
-public record ClusterPhase(
-    RunRequest request,
-    RunEnvironment environment,
-    Callable<Recorder> history,
-    RunListener listener,
-    Interruptions interruptions,
-    @Nullable MetricsCollector metrics) {
+public final class ClusterPhase {
 
   /** The exit codes of POSIX shells and env(1) for a program that is not executable or missing. */
   private static final List<Integer> CANNOT_EXECUTE = List.of(126, 127);
@@ -89,33 +80,31 @@ public record ClusterPhase(
   /** Shorter than the polling interval, so that requests to one node never overlap. */
   private static final Duration METRICS_TIMEOUT = Duration.ofMillis(900);
 
-  /**
-   * The information that is available after the cluster has stopped.
-   *
-   * @param errorTable the rules by which the clients classified errors
-   * @param systemVersion the version reported by a node; empty if none reported one
-   * @param health the harness's own scheduling delays and GC pauses while the clients ran
-   * @param nondeterminism the reasons why the seed may not reproduce a simulated run
-   * @param hostFiles the files of the host that simulated programs used
-   * @param ignoredFeatures what a simulator accepted without implementing it
-   */
-  public record Result(
-      List<RunResults.ErrorRow> errorTable,
-      Optional<String> systemVersion,
-      HarnessHealth health,
-      List<String> nondeterminism,
-      List<Path> hostFiles,
-      List<String> ignoredFeatures) {
+  private final RunRequest request;
+  private final RunEnvironment environment;
+  private final Callable<Recorder> history;
+  private final RunListener listener;
+  private final Interruptions interruptions;
+  private final @Nullable MetricsCollector metrics;
+  private final ClusterEventHandler events = new ClusterEventHandler();
+  private volatile @Nullable Recorder openedHistory;
+  private Optional<String> systemVersion = Optional.empty();
+  private HarnessHealth health = new HarnessHealth(0, 0, 0);
 
-    private Result withSimulatorObservations(ClusterEventHandler events) {
-      return new Result(
-          errorTable,
-          systemVersion,
-          health,
-          List.copyOf(events.nondeterminism),
-          List.copyOf(events.hostFiles),
-          List.copyOf(events.ignoredFeatures));
-    }
+  /** Prepares a run. It calls {@code history}, which may block, just before the clients start. */
+  public ClusterPhase(
+      RunRequest request,
+      RunEnvironment environment,
+      Callable<Recorder> history,
+      RunListener listener,
+      Interruptions interruptions,
+      @Nullable MetricsCollector metrics) {
+    this.request = request;
+    this.environment = environment;
+    this.history = history;
+    this.listener = listener;
+    this.interruptions = interruptions;
+    this.metrics = metrics;
   }
 
   /**
@@ -123,18 +112,43 @@ public record ClusterPhase(
    * fails with an {@link EnvironmentException} if the cluster does not start. May be called from
    * any thread.
    */
-  public CompletionStage<Result> execute() {
-    ClusterEventHandler events = new ClusterEventHandler();
+  public CompletionStage<ClusterPhase> execute() {
     return CompletableFuture.completedFuture(null)
-        .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
+        .thenComposeAsync(unused -> start(), environment.scheduler()::post)
         .thenCompose(cluster ->
-            environment
-                .blocking()
-                .using(() -> cluster, this::openClientsAndRunLifecycle, this::close))
-        .thenApply(result -> result.withSimulatorObservations(events));
+            environment.blocking().using(() -> cluster, this::awaitSetupAndRun, this::close))
+        .thenApply(unused -> this);
   }
 
-  private CompletionStage<ManagedCluster> start(ClusterEventHandler events) {
+  /** Returns what the run has recorded beside its history. */
+  public ExecutionFacts facts() {
+    return ExecutionFacts.of(
+        request,
+        interruptions.failure(),
+        health,
+        List.copyOf(events.ignoredFeatures),
+        List.copyOf(events.nondeterminism));
+  }
+
+  public Optional<String> systemVersion() {
+    return systemVersion;
+  }
+
+  public List<Path> hostFiles() {
+    return List.copyOf(events.hostFiles);
+  }
+
+  /** Closes the history, which is empty if the run was stuck before its clients started. */
+  public void closeHistoryOfStuckRun() throws IOException {
+    try {
+      Recorder opened = openedHistory;
+      (opened == null ? history.call() : opened).close();
+    } catch (Exception failure) {
+      throw new IOException("cannot write the history of a stuck run", failure);
+    }
+  }
+
+  private CompletionStage<ManagedCluster> start() {
     listener.phase(
         "starting %s of %s"
             .formatted(
@@ -148,24 +162,18 @@ public record ClusterPhase(
         .start();
   }
 
-  private CompletionStage<Result> openClientsAndRunLifecycle(ManagedCluster cluster) {
-    Scenario scenario = request.scenario();
-    CompletionStage<Optional<String>> ready =
-        request
-            .system()
-            .ability(ComposeProject.class)
-            .map(project ->
-                new SetupWait(environment, scenario.startTimeout(), listener, interruptions)
-                    .await(project, cluster)
-                    .thenCompose(unused -> versionOf(cluster)))
-            .orElseGet(() -> versionOf(cluster));
-    return ready.thenCompose(version ->
-        new ClientProgramPhase(request, environment, listener, interruptions)
-            .execute(cluster, system -> runWithClients(cluster, system, version)));
+  private CompletionStage<Void> awaitSetupAndRun(ManagedCluster cluster) {
+    return new SetupWait(environment, request.scenario().startTimeout(), listener, interruptions)
+        .await(request.system(), cluster)
+        .thenCompose(unused -> versionOf(cluster))
+        .thenCompose(version -> {
+          systemVersion = version;
+          return new ClientProgramPhase(request, environment, listener, interruptions)
+              .execute(cluster, system -> runWithClients(cluster, system));
+        });
   }
 
-  private CompletionStage<Result> runWithClients(
-      ManagedCluster cluster, SystemDescription system, Optional<String> version) {
+  private CompletionStage<Void> runWithClients(ManagedCluster cluster, SystemDescription system) {
     BlockingTasks blocking = environment.blocking();
     Scenario scenario = request.scenario();
     return blocking.using(
@@ -177,8 +185,7 @@ public record ClusterPhase(
                     blocking.using(
                         this::openHistory,
                         recorder ->
-                            runLifecycle(
-                                cluster, system, version, clients, longTimeoutClients, recorder),
+                            runLifecycle(cluster, system, clients, longTimeoutClients, recorder),
                         this::close),
                 ClientFactory::close),
         ClientFactory::close);
@@ -186,6 +193,7 @@ public record ClusterPhase(
 
   private Recorder openHistory() throws Exception {
     Recorder opened = history.call();
+    openedHistory = opened;
     environment.beforeClientsStart();
     return opened;
   }
@@ -224,10 +232,9 @@ public record ClusterPhase(
         .exceptionally(unused -> Optional.empty());
   }
 
-  private CompletionStage<Result> runLifecycle(
+  private CompletionStage<Void> runLifecycle(
       ManagedCluster cluster,
       SystemDescription system,
-      Optional<String> version,
       ClientFactory clients,
       ClientFactory longTimeoutClients,
       Recorder recorder) {
@@ -254,16 +261,9 @@ public record ClusterPhase(
             .anyMatch(role -> role.network().servesMetrics())) {
       pollMetrics(metrics, cluster, clock, finished);
     }
-    return finished.thenCombine(
+    return finished.runAfterBoth(
         finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
-        (unused, unused2) ->
-            new Result(
-                RunReport.errorTable(request.system()),
-                version,
-                environment.health(),
-                List.of(),
-                List.of(),
-                List.of()));
+        () -> health = environment.health());
   }
 
   /** Begins the history with the wall clock, and what the checkers must know about the nodes. */

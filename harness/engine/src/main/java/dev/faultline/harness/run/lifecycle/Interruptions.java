@@ -1,13 +1,11 @@
 package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.Cause;
-import dev.faultline.checkers.Property;
-import dev.faultline.checkers.RunProperties;
 import dev.faultline.harness.run.events.RunEvent.StopRequested;
 import dev.faultline.harness.run.events.RunLog;
+import dev.faultline.harness.run.report.ExecutionFacts.Abort;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +21,7 @@ public final class Interruptions {
   private static final String INTERRUPTED = "interrupted";
 
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
-  private final CompletableFuture<Property> failure = new CompletableFuture<>();
+  private final CompletableFuture<Abort> failure = new CompletableFuture<>();
   private final CompletableFuture<RunLog> openedLog = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
@@ -48,7 +46,7 @@ public final class Interruptions {
    * later ones are its consequences.
    */
   public void abort(Cause cause, String reason) {
-    failure.complete(Property.notShown(RunProperties.COMPLETION, cause, reason));
+    failure.complete(new Abort(cause.label(), reason));
   }
 
   public void abortOnHistoryError(IOException failure) {
@@ -57,8 +55,8 @@ public final class Interruptions {
         FullDisk.withDiagnosis("the history cannot be written: " + failure.getMessage()));
   }
 
-  /** Returns why the run was aborted, as the property that it could not show. */
-  public Optional<Property> failure() {
+  /** Returns why the run was aborted. */
+  public Optional<Abort> failure() {
     return Optional.ofNullable(failure.getNow(null));
   }
 
@@ -79,6 +77,6 @@ public final class Interruptions {
             (unused2, unused3) -> log.post(new StopRequested(Cause.UNFINISHED, INTERRUPTED)));
     var unused4 =
         failure.thenAccept(aborted ->
-            log.post(new StopRequested(Objects.requireNonNull(aborted.cause()), aborted.detail())));
+            log.post(new StopRequested(Cause.ofLabel(aborted.cause()), aborted.reason())));
   }
 }

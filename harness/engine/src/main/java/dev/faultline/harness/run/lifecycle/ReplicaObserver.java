@@ -31,7 +31,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records the evidence for the check {@code replicas}: the nodes' states throughout a run, which
@@ -161,12 +160,10 @@ final class ReplicaObserver {
   }
 
   private CompletionStage<?> compareData() {
-    CompletableFuture<@Nullable Void> sampled = new CompletableFuture<>();
-    if (sampledGroups.stream().anyMatch(group -> group.checksState(StateCheck.HASHES))) {
-      run.scheduler.after(IDLE_SAMPLING.toNanos(), () -> sampled.complete(null));
-    } else {
-      sampled.complete(null);
-    }
+    CompletionStage<Boolean> sampled =
+        sampledGroups.stream().anyMatch(group -> group.checksState(StateCheck.HASHES))
+            ? run.scheduler.delay(IDLE_SAMPLING)
+            : CompletableFuture.completedFuture(true);
     return inTurn(groups.stream().filter(ReplicaGroup::readsReplicas).toList(), this::compare)
         .thenCompose(unused -> sampled);
   }

@@ -8,7 +8,6 @@ import dev.faultline.harness.run.events.RunEvent.VersionChanged;
 import dev.faultline.harness.run.lifecycle.PhaseRunner.RunPhase;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.nemeses.plan.FaultStep;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,9 +33,7 @@ final class RestartChecks implements DataCheck {
     this.replicas = replicas;
     this.service = service;
     this.load = run.load;
-    if (!run.scenario.simulatorFaults().emulation().isAtLeast(Emulation.V3)) {
-      return;
-    }
+
     run.nemesis.checkDataBeforeRestarts(this);
     // Other restarts do not wait, so the reads run in the background. Failpoints that take turns
     // have their own reads.

@@ -16,7 +16,6 @@ import dev.faultline.harness.run.events.RunEvent.Stopped;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.events.RunState;
 import dev.faultline.harness.run.health.ClusterWatch;
-import dev.faultline.harness.run.health.ProbeClients;
 import dev.faultline.harness.run.health.RecoveryWait;
 import dev.faultline.harness.run.health.SetupRunner;
 import dev.faultline.harness.run.health.Supervisor;
@@ -101,9 +100,17 @@ final class RunContext {
             nemesis.crashChecks()::holdsWrites,
             event -> log.append(new ClientEvent(event)),
             finished -> log.append(new Completed(finished)));
-    ProbeClients probes = new ProbeClients(shortSource, longSource, timeout);
+
     this.recovery =
-        new RecoveryWait(log, trickle, cluster, probes, watch, request.workload().probe());
+        new RecoveryWait(
+            log,
+            trickle,
+            cluster,
+            shortSource,
+            longSource,
+            timeout,
+            watch,
+            request.workload().probe());
     if (!Replication.of(request.system().clientRole()).requires(StateCheck.CATCH_UP)) {
       recovery.allowLag();
     }

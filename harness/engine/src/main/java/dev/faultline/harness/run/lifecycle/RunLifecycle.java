@@ -169,9 +169,8 @@ final class RunLifecycle {
 
   /** Stops the clients, after they have used the recovered cluster while its nodes catch up. */
   private CompletionStage<?> endWorkload() {
-    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-    long waitNanos = state.hasRecovered() ? LOAD_AFTER_RECOVERY.toNanos() : 0;
-    run.scheduler.after(waitNanos, () -> elapsed.complete(true));
+    CompletionStage<?> elapsed =
+        run.scheduler.delay(state.hasRecovered() ? LOAD_AFTER_RECOVERY : Duration.ZERO);
     CompletionStage<?> caughtUp = when(state::hasRecovered, replicas::checkCatchUp).run();
     return elapsed
         .thenCompose(unused -> caughtUp)

@@ -9,12 +9,14 @@ import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.compose.SetupSignal;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -35,10 +37,14 @@ record SetupWait(
    * Completes on the event loop when the run may begin. Fails with an {@link EnvironmentException}
    * if a required report does not arrive in time.
    */
-  CompletionStage<?> await(ComposeProject project, ManagedCluster cluster) {
+  CompletionStage<?> await(SystemDescription system, ManagedCluster cluster) {
+    Optional<ComposeProject> project = system.ability(ComposeProject.class);
+    if (project.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
     return environment
         .blocking()
-        .call(() -> project.setupSignal(servicesWithCommands(cluster)))
+        .call(() -> project.get().setupSignal(servicesWithCommands(cluster)))
         .thenCompose(signal -> {
           if (signal == SetupSignal.UNLIKELY) {
             return CompletableFuture.completedFuture(null);
@@ -78,9 +84,9 @@ record SetupWait(
           if (isOver || scheduler.nowNanos() > deadlineNanos) {
             return CompletableFuture.completedFuture(isOver);
           }
-          CompletableFuture<Boolean> delay = new CompletableFuture<>();
-          scheduler.after(POLL_INTERVAL.toNanos(), () -> delay.complete(true));
-          return delay.thenCompose(unused -> awaitReport(reader, assertionFiles, deadlineNanos));
+          return scheduler
+              .delay(POLL_INTERVAL)
+              .thenCompose(unused -> awaitReport(reader, assertionFiles, deadlineNanos));
         });
   }
 

@@ -1,4 +1,7 @@
-/** Sequences the phases of a run on one event loop, from starting the cluster to stopping it. */
+/**
+ * The phases of a run, on one event loop. {@code RunLifecycle} lists them, and {@code ClusterPhase}
+ * starts and stops the cluster around them.
+ */
 @NullMarked
 package dev.faultline.harness.run.lifecycle;
 

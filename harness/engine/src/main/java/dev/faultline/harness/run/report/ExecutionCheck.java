@@ -16,10 +16,6 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.run.events.NemesisEvents;
-import dev.faultline.results.RunDirectory;
-import dev.faultline.results.RunSummary;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +31,7 @@ import java.util.TreeSet;
  * @param failure why the run was aborted. The history lacks this if it could not be written, or had
  *     already ended
  * @param wasOverloaded whether the machine was overloaded
- * @param unchecked the {@link EnvironmentLimits}, which no history shows
+ * @param unchecked what the run cannot check because of how its nodes are built and executed
  */
 public record ExecutionCheck(
     Optional<Property> failure, boolean wasOverloaded, List<Property> unchecked) {
@@ -48,21 +44,6 @@ public record ExecutionCheck(
 
   /** On an overloaded machine, a fault counts only if the system served this recently. */
   private static final Duration RECENT_SERVICE_WINDOW = Duration.ofSeconds(5);
-
-  /** Returns the check that the stored run in {@code directory} had. */
-  static ExecutionCheck read(RunDirectory directory) throws IOException {
-    if (!Files.exists(directory.runJson())) {
-      return OF_HISTORY;
-    }
-    RunSummary stored = RunSummary.read(directory.runJson());
-    return new ExecutionCheck(
-        stored.properties().stream()
-            .filter(property ->
-                property.name().equals(RunProperties.COMPLETION) && property.cause() != null)
-            .findFirst(),
-        stored.harness().overloaded(),
-        stored.properties().stream().filter(EnvironmentLimits::includes).toList());
-  }
 
   /**
    * Returns the checkers' {@code results} with their properties, followed by this check's result.

@@ -1,6 +1,8 @@
 package dev.faultline.harness.run.report;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
@@ -41,6 +43,9 @@ public final class Reanalysis {
   private static final Pattern STORED_SCENARIO_REFERENCE =
       Pattern.compile("/scenario\\.yaml'?( |$)");
 
+  private static final List<String> EARLIER_WARNINGS =
+      List.of(ExecutionFacts.DETERMINISM, ExecutionFacts.EMULATION, "crash-model");
+
   private Reanalysis() {}
 
   /** Checks the run in {@code path} again, with the plugins that it originally used. */
@@ -68,22 +73,58 @@ public final class Reanalysis {
   public static RunReport of(RunDirectory directory, Scenario scenario, Consumer<String> warnings)
       throws IOException {
     History history = HistoryReader.read(directory.historyNdjson());
+    Optional<ExecutionFacts> facts = ExecutionFacts.read(directory);
+    List<RunResults.Check> stored =
+        Files.exists(directory.resultsJson())
+            ? RunResults.read(directory.resultsJson()).checks()
+            : List.of();
+    ExecutionCheck execution =
+        facts.isPresent() ? facts.get().check() : checkWithoutFacts(directory, stored);
     List<CheckResult> results;
     try (StoredRunChecker guarantee = StoredRunChecker.of(scenario, directory, warnings)) {
       results =
           CheckerSuite.of(guarantee.checker(), scenario)
-              .check(new Recording(history, directory.logs()), ExecutionCheck.read(directory));
+              .check(new Recording(history, directory.logs()), execution);
     }
     results = new MaskedEvidence(directory).withOriginalResults(results, warnings);
     Verdict verdict = RunProperties.of(results).verdict();
-    return SimulationWarnings.restore(
+    RunReport report =
         new RunReport(
             readMetadata(directory, scenario),
             directory,
             history,
             results,
             verdict,
-            ExitCode.of(verdict)));
+            ExitCode.of(verdict));
+    if (facts.isPresent()) {
+      report = facts.get().addWarnings(report);
+    }
+    for (RunResults.Check check : stored.reversed()) {
+      if (check.checker().equals(MaskedEvidence.WARNING_SOURCE)
+          || (facts.isEmpty() && EARLIER_WARNINGS.contains(check.checker()))) {
+        report = report.withWarning(check.checker(), check.summary());
+      }
+    }
+    return report;
+  }
+
+  /**
+   * Earlier releases stored only what they concluded from the facts, and a killed run has neither.
+   */
+  private static ExecutionCheck checkWithoutFacts(
+      RunDirectory directory, List<RunResults.Check> stored) throws IOException {
+    List<Property> properties =
+        stored.stream()
+            .filter(check -> check.checker().equals(ExecutionCheck.NAME))
+            .flatMap(check -> Property.allIn(check.result()).stream())
+            .toList();
+    return new ExecutionCheck(
+        properties.stream()
+            .filter(each -> each.name().equals(RunProperties.COMPLETION) && each.cause() != null)
+            .findFirst(),
+        Files.exists(directory.runJson())
+            && RunSummary.read(directory.runJson()).harness().overloaded(),
+        properties.stream().filter(each -> each.cause() == Cause.UNCHECKED).toList());
   }
 
   /**
