@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.Scheduler;
@@ -117,23 +116,23 @@ public final class ClusterSession implements Closeable {
     }
   }
 
-  private CompletionStage<Running> start(RunEnvironment current) {
-    ClusterEvents events =
-        new ClusterEvents() {
-          @Override
-          public void exited(NodeExit exit) {
-            exits.add(exit);
-          }
+  private final class ExitListener extends ClusterStart.StartEvents {
+    @Override
+    protected void onExit(NodeExit exit) {
+      exits.add(exit);
+    }
 
-          @Override
-          public void lost(String reason) {
-            interruptions.abort(Cause.MACHINE, reason);
-          }
-        };
+    @Override
+    protected void onLost(String reason) {
+      interruptions.abort(Cause.MACHINE, reason);
+    }
+  }
+
+  private CompletionStage<Running> start(RunEnvironment current) {
     ClusterStart start =
         new ClusterStart(
             current,
-            events,
+            ExitListener::new,
             request.startStages(),
             request.scenario().startTimeout(),
             interruptions.interrupted());

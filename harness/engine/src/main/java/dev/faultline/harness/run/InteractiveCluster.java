@@ -3,7 +3,6 @@ package dev.faultline.harness.run;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
@@ -94,7 +93,7 @@ public final class InteractiveCluster implements AutoCloseable {
     this.start =
         new ClusterStart(
             environment,
-            new ExitListener(),
+            ExitListener::new,
             request.startStages(),
             request.scenario().startTimeout(),
             new CompletableFuture<>());
@@ -145,10 +144,10 @@ public final class InteractiveCluster implements AutoCloseable {
     return new InteractiveCluster(request, recorder);
   }
 
-  private final class ExitListener implements ClusterEvents {
+  private final class ExitListener extends ClusterStart.StartEvents {
 
     @Override
-    public void exited(NodeExit exit) {
+    protected void onExit(NodeExit exit) {
       exits.add(exit);
       firstExit.complete(exit);
     }
@@ -158,7 +157,7 @@ public final class InteractiveCluster implements AutoCloseable {
      * cause.
      */
     @Override
-    public void lost(String reason) {}
+    protected void onLost(String reason) {}
   }
 
   private <T> CompletionStage<T> onLoop(Supplier<CompletionStage<T>> task) {

@@ -8,7 +8,6 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.LogRules;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.compose.ComposeProject;
@@ -86,7 +85,10 @@ public final class ClusterPhase {
   private final RunListener listener;
   private final Interruptions interruptions;
   private final @Nullable MetricsCollector metrics;
-  private final ClusterEventHandler events = new ClusterEventHandler();
+  private final Set<String> nondeterminism = new LinkedHashSet<>();
+  private final Set<String> keptWrites = ConcurrentHashMap.newKeySet();
+  private final Set<Path> hostFiles = new LinkedHashSet<>();
+  private final Set<String> ignoredFeatures = new TreeSet<>();
   private volatile @Nullable Recorder openedHistory;
   private Optional<String> systemVersion = Optional.empty();
   private HarnessHealth health = new HarnessHealth(0, 0, 0);
@@ -126,8 +128,8 @@ public final class ClusterPhase {
         request,
         interruptions.failure(),
         health,
-        List.copyOf(events.ignoredFeatures),
-        List.copyOf(events.nondeterminism));
+        List.copyOf(ignoredFeatures),
+        List.copyOf(nondeterminism));
   }
 
   public Optional<String> systemVersion() {
@@ -135,7 +137,7 @@ public final class ClusterPhase {
   }
 
   public List<Path> hostFiles() {
-    return List.copyOf(events.hostFiles);
+    return List.copyOf(hostFiles);
   }
 
   /** Closes the history, which is empty if the run was stuck before its clients started. */
@@ -155,7 +157,7 @@ public final class ClusterPhase {
                 Plurals.of(request.scenario().cluster().nodes(), "node"), request.system().name()));
     return new ClusterStart(
             environment,
-            events,
+            ClusterEventHandler::new,
             request.startStages(),
             request.scenario().startTimeout().plus(Healing.healthInterval(request)),
             interruptions.interrupted())
@@ -334,12 +336,7 @@ public final class ClusterPhase {
     }
   }
 
-  private final class ClusterEventHandler implements ClusterEvents {
-
-    private final Set<String> nondeterminism = new LinkedHashSet<>();
-    private final Set<String> keptWrites = ConcurrentHashMap.newKeySet();
-    private final Set<Path> hostFiles = new LinkedHashSet<>();
-    private final Set<String> ignoredFeatures = new TreeSet<>();
+  private final class ClusterEventHandler extends ClusterStart.StartEvents {
 
     private void post(RunEvent event) {
       interruptions.deliver(log -> log.post(event));
@@ -374,7 +371,7 @@ public final class ClusterPhase {
     }
 
     @Override
-    public void exited(NodeExit exit) {
+    protected void onExit(NodeExit exit) {
       if (interruptions.isInterrupted()) {
         return; // The signal that interrupted the harness may have reached its children too.
       }
@@ -409,7 +406,7 @@ public final class ClusterPhase {
     }
 
     @Override
-    public void lost(String reason) {
+    protected void onLost(String reason) {
       interruptions.abort(Cause.MACHINE, reason);
     }
   }

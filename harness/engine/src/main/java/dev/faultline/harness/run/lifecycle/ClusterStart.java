@@ -1,7 +1,6 @@
 package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.base.Throwables;
-import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -14,13 +13,13 @@ import dev.faultline.harness.run.health.StagedStart;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.nemeses.Capability;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Starts a cluster and waits until it is ready, or determines why it failed to start. A cluster is
@@ -31,13 +30,14 @@ import java.util.concurrent.TimeoutException;
  * <p>A port that was free when it was chosen may be in use by the time a node binds it. In that
  * case the whole cluster is discarded and started again with other ports.
  *
+ * @param events creates the listener of each attempt
  * @param stages the order in which roles start and are set up; empty to start all nodes at once
  * @param readyTimeout the timeout for the election of a leader, and again for the health checks
  * @param interrupted completes exceptionally when the user interrupts the run
  */
 public record ClusterStart(
     RunEnvironment environment,
-    ClusterEvents events,
+    Supplier<StartEvents> events,
     List<StartStage> stages,
     Duration readyTimeout,
     CompletableFuture<?> interrupted) {
@@ -56,7 +56,7 @@ public record ClusterStart(
   }
 
   private CompletionStage<ManagedCluster> createAndStartCluster(int attemptNumber) {
-    StartEvents startEvents = new StartEvents(events);
+    StartEvents startEvents = events.get();
     return environment
         .blocking()
         .call(() -> environment.createCluster(startEvents))
@@ -217,77 +217,41 @@ public record ClusterStart(
    * Holds back node exits and infrastructure failures while the cluster starts, and forwards them
    * once it is ready.
    */
-  private static final class StartEvents implements ClusterEvents {
-
-    private final ClusterEvents delegate;
-
+  public abstract static class StartEvents implements ClusterEvents {
     /** Completes with the first exit of a node, or exceptionally on an infrastructure failure. */
     private final CompletableFuture<NodeExit> firstExit = new CompletableFuture<>();
 
     private boolean isForwarding;
 
-    StartEvents(ClusterEvents delegate) {
-      this.delegate = delegate;
-    }
+    /** Receives what {@link #exited} reports about a cluster that has become ready. */
+    protected abstract void onExit(NodeExit exit);
+
+    /** Receives what {@link #lost} reports about a cluster that has become ready. */
+    protected abstract void onLost(String reason);
 
     @Override
-    public synchronized void exited(NodeExit exit) {
+    public final synchronized void exited(NodeExit exit) {
       if (isForwarding) {
-        delegate.exited(exit);
+        onExit(exit);
       } else {
         firstExit.complete(exit);
       }
     }
 
     @Override
-    public void powerFailed(List<String> nodes) {
-      delegate.powerFailed(nodes);
-    }
-
-    @Override
-    public void progress(String message) {
-      delegate.progress(message);
-    }
-
-    @Override
-    public void mayNotReproduce(String reason) {
-      delegate.mayNotReproduce(reason);
-    }
-
-    @Override
-    public void usedHostFile(Path file) {
-      delegate.usedHostFile(file);
-    }
-
-    @Override
-    public void featureIgnored(String feature) {
-      delegate.featureIgnored(feature);
-    }
-
-    @Override
-    public void writesKept(String node, String reason) {
-      delegate.writesKept(node, reason);
-    }
-
-    @Override
-    public void diskLost(String node, List<DiskLoss> losses) {
-      delegate.diskLost(node, losses);
-    }
-
-    @Override
-    public synchronized void lost(String reason) {
+    public final synchronized void lost(String reason) {
       if (isForwarding) {
-        delegate.lost(reason);
+        onLost(reason);
       } else {
         firstExit.completeExceptionally(new IOException(reason));
       }
     }
 
-    synchronized void startForwarding() {
+    private synchronized void startForwarding() {
       isForwarding = true;
       switch (firstExit.state()) {
-        case SUCCESS -> delegate.exited(firstExit.resultNow());
-        case FAILED -> delegate.lost(String.valueOf(firstExit.exceptionNow().getMessage()));
+        case SUCCESS -> onExit(firstExit.resultNow());
+        case FAILED -> onLost(String.valueOf(firstExit.exceptionNow().getMessage()));
         case RUNNING, CANCELLED -> {}
       }
     }

@@ -27,7 +27,7 @@ class ClusterStartTest {
   private final List<NodeExit> exitsLater = new ArrayList<>();
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   private final ClusterStart start =
-      new ClusterStart(environment, new Later(), List.of(), Duration.ofMinutes(1), interrupted);
+      new ClusterStart(environment, Later::new, List.of(), Duration.ofMinutes(1), interrupted);
 
   /** How many of the first clusters lose a node as they start. */
   private int badStarts;
@@ -129,13 +129,13 @@ class ClusterStartTest {
     return cluster;
   }
 
-  private final class Later implements ClusterEvents {
+  private final class Later extends ClusterStart.StartEvents {
     @Override
-    public void exited(NodeExit exit) {
+    protected void onExit(NodeExit exit) {
       exitsLater.add(exit);
     }
 
     @Override
-    public void lost(String why) {}
+    protected void onLost(String why) {}
   }
 }
