@@ -6,7 +6,6 @@ import dev.faultline.harness.crash.DiskModel;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.sites.BrokenSync;
-import dev.faultline.harness.system.Emulation;
 import dev.faultline.harness.system.ProgramKind;
 import java.util.List;
 import java.util.Optional;
@@ -97,10 +96,6 @@ public record SimulatorFaultOptions(
 
   static final List<ScenarioKey<?>> KEYS =
       List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS, DISK_MODEL, BREAK_SYNC);
-
-  public Emulation emulation() {
-    return Emulation.LATEST;
-  }
 
   /** Returns new rules for the power losses of one run. */
   public CrashRules crashRules() {
