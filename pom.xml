@@ -66,8 +66,12 @@
     <asm.version>9.10.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <commons-cli.version>1.11.0</commons-cli.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-lang3.version>3.20.0</commons-lang3.version>
     <commons-statistics.version>1.2</commons-statistics.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <docker-java.version>3.7.1</docker-java.version>
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -76,6 +80,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <hppc.version>0.10.0</hppc.version>
     <jackson.version>3.2.4</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -233,6 +238,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.carrotsearch</groupId>
+        <artifactId>hppc</artifactId>
+        <version>${hppc.version}</version>
+      </dependency>
+      <dependency>
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
@@ -248,9 +258,29 @@
         <version>${errorprone.version}</version>
       </dependency>
       <dependency>
+        <groupId>commons-cli</groupId>
+        <artifactId>commons-cli</artifactId>
+        <version>${commons-cli.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

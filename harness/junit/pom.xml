@@ -183,6 +183,10 @@
               </artifactSet>
               <relocations>
                 <relocation>
+                  <pattern>com.carrotsearch.</pattern>
+                  <shadedPattern>dev.faultline.shaded.com.carrotsearch.</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.fasterxml.</pattern>
                   <shadedPattern>dev.faultline.shaded.com.fasterxml.</shadedPattern>
                 </relocation>
@@ -239,6 +243,10 @@
                   <shadedPattern>dev.faultline.shaded.org.snakeyaml.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>org.xbill.</pattern>
+                  <shadedPattern>dev.faultline.shaded.org.xbill.</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>picocli.</pattern>
                   <shadedPattern>dev.faultline.shaded.picocli.</shadedPattern>
                 </relocation>
@@ -257,6 +265,14 @@
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- These would register dnsjava as a resolver of the user's JVM, from classes that are excluded above. -->
+                <filter>
+                  <artifact>dnsjava:dnsjava</artifact>
+                  <excludes>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>messages.properties</exclude>
                   </excludes>
                 </filter>
               </filters>
