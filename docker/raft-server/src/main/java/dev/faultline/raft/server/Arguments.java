@@ -9,13 +9,22 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.MissingArgumentException;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
+import org.apache.commons.cli.UnrecognizedOptionException;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 final class Arguments {
 
@@ -44,46 +53,60 @@ final class Arguments {
    * returns empty.
    */
   Optional<ServerConfig> parse(List<String> args, PrintStream out) throws ConfigException {
-    String configFile = null;
-    for (Iterator<String> remaining = args.iterator(); remaining.hasNext(); ) {
-      String argument = remaining.next();
-      int equals = argument.indexOf('=');
-      ServerOption option =
-          findOption(equals < 0 ? argument : argument.substring(0, equals), argument);
-      String value = equals < 0 ? consumeValue(option, remaining) : argument.substring(equals + 1);
-      if (!options.putIfAbsent(option, value)) {
+    for (Option given : tokenize(args).getOptions()) {
+      ServerOption option = ServerOption.fromKey(given.getLongOpt());
+      if (!options.putIfAbsent(option, given.getValue("true"))) {
         throw new ConfigException(option.flag() + " is given twice");
       }
-      configFile = option == ServerOption.CONFIG_FILE ? value : configFile;
     }
     if (options.has(ServerOption.HELP)) {
       printHelp(out);
       return Optional.empty();
     }
-    if (configFile != null) {
-      readFile(Path.of(configFile));
+    if (options.has(ServerOption.CONFIG_FILE)) {
+      readFile(Path.of(options.text(ServerOption.CONFIG_FILE)));
     }
     return Optional.of(options.toConfig());
   }
 
-  private static ServerOption findOption(String flag, String argument) throws ConfigException {
-    List<String> flags = Arrays.stream(ServerOption.values()).map(ServerOption::flag).toList();
-    return ServerOption.fromFlag(flag)
-        .orElseThrow(() ->
-            new ConfigException(
-                "unknown option '" + argument + "'" + new NearestName(flags).hint(flag)));
+  private static CommandLine tokenize(List<String> args) throws ConfigException {
+    Options known = new Options();
+    Arrays.stream(ServerOption.values()).map(ServerOption::declaration).forEach(known::addOption);
+    try {
+      CommandLine line =
+          DefaultParser.builder()
+              .setAllowPartialMatching(false)
+              .setStripLeadingAndTrailingQuotes(false)
+              .get()
+              .parse(known, args.toArray(String[]::new));
+      if (!line.getArgList().isEmpty()) {
+        throw unknownOption(line.getArgList().getFirst());
+      }
+      return line;
+    } catch (UnrecognizedOptionException e) {
+      throw unknownOption(e.getOption());
+    } catch (MissingArgumentException e) {
+      ServerOption option = ServerOption.fromKey(e.getOption().getLongOpt());
+      throw new ConfigException(option.flag() + " needs a value: " + option.valuePlaceholder);
+    } catch (ParseException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()));
+    }
   }
 
-  private static String consumeValue(ServerOption option, Iterator<String> remaining)
-      throws ConfigException {
-    if (option.isSwitch()) {
-      return "true";
-    }
-    String value = remaining.hasNext() ? remaining.next() : "";
-    if (value.isEmpty() || ServerOption.fromFlag(value).isPresent()) {
-      throw new ConfigException(option.flag() + " needs a value: " + option.valuePlaceholder);
-    }
-    return value;
+  private static ConfigException unknownOption(String argument) {
+    List<String> flags = Arrays.stream(ServerOption.values()).map(ServerOption::flag).toList();
+    return new ConfigException(
+        "unknown option '" + argument + "'" + suggestion(argument.split("=", 2)[0], flags));
+  }
+
+  /** Returns {@code "; did you mean X?"} for the closest name, or "" if none is close. */
+  static String suggestion(String input, Collection<String> names) {
+    ToIntFunction<String> distance = name -> new DamerauLevenshteinDistance().apply(input, name);
+    return names.stream()
+        .min(Comparator.comparingInt(distance))
+        .filter(name -> 3 * distance.applyAsInt(name) <= Math.max(input.length(), name.length()))
+        .map(name -> "; did you mean " + name + "?")
+        .orElse("");
   }
 
   private void readFile(Path path) throws ConfigException {
@@ -94,8 +117,7 @@ final class Arguments {
             .toList();
     new ConfigFile(path, keys)
         .read()
-        .forEach((key, value) ->
-            options.putIfAbsent(ServerOption.fromFlag("--" + key).orElseThrow(), value));
+        .forEach((key, value) -> options.putIfAbsent(ServerOption.fromKey(key), value));
   }
 
   private static void printHelp(PrintStream out) {
@@ -146,7 +168,7 @@ final class Arguments {
       }
       String key = parts.group(1).strip();
       if (!knownKeys.contains(key)) {
-        throw error(lineNumber, "unknown key '" + key + "'" + new NearestName(knownKeys).hint(key));
+        throw error(lineNumber, "unknown key '" + key + "'" + suggestion(key, knownKeys));
       }
       String value = QUOTED.matcher(parts.group(2).strip()).replaceFirst("$2");
       if (values.putIfAbsent(key, value) != null) {

@@ -2,19 +2,12 @@ package dev.faultline.raft.server;
 
 import dev.faultline.raft.node.NodeConfig.SnapshotConfig;
 import dev.faultline.raft.requests.ProtocolConfig;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import org.apache.commons.cli.Option;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An option of the command line and the configuration file. Names match etcd's where possible.
- *
- * <p>Options are declared by hand instead of with a library, because start-up time matters when
- * nodes are killed and restarted often. Parsing by reflection took a third of the main thread's
- * time.
- */
+/** An option of the command line and the configuration file. Names match etcd's where possible. */
 enum ServerOption {
   NAME("NAME", "n1", "This node's name."),
   DATA_DIR("DIR", null, "Directory for the term, the vote and the log. Required."),
@@ -165,10 +158,20 @@ enum ServerOption {
     return this != CONFIG_FILE && this != HELP;
   }
 
-  static Optional<ServerOption> fromFlag(String flag) {
-    return flag.equals("-h")
-        ? Optional.of(HELP)
-        : Arrays.stream(values()).filter(option -> option.flag().equals(flag)).findFirst();
+  /** Returns the option whose {@link #key} is {@code key}, which must exist. */
+  static ServerOption fromKey(String key) {
+    return valueOf(key.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /**
+   * Declares this option to the parser. A switch may have a value, as in {@code --switch=false}.
+   */
+  Option declaration() {
+    return Option.builder(this == HELP ? "h" : null)
+        .longOpt(key())
+        .hasArg()
+        .optionalArg(isSwitch())
+        .get();
   }
 
   String help() {

@@ -29,7 +29,7 @@ public enum ServerProtocol {
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "unknown deviation '%s'%s (there are: %s)"
-                    .formatted(flag, new NearestName(flags).hint(flag), String.join(", ", flags))));
+                    .formatted(flag, Arguments.suggestion(flag, flags), String.join(", ", flags))));
   }
 
   Protocol create(ServerConfig config) {

@@ -119,6 +119,14 @@ class ArgumentsTest {
   }
 
   @Test
+  void aSwitchNeedsNoValueAndMayBeTurnedOff() throws Exception {
+    ServerConfig config = parse("--exit-with-stdin", "--data-dir", "/d", "--settable-clock=false");
+    assertThat(config.exitWithStdin()).isTrue();
+    assertThat(config.settableClock()).isFalse();
+    assertThat(config.dataDir()).isEqualTo(Path.of("/d"));
+  }
+
+  @Test
   void theCommandLineOutranksTheFile() throws Exception {
     Path file =
         file(
@@ -143,6 +151,8 @@ class ArgumentsTest {
       value = {
         "--data-dri=/d | unknown option '--data-dri=/d'; did you mean --data-dir?",
         "--data-dir=/d --qwertyuiop | unknown option '--qwertyuiop'",
+        "--data-dir=/d n1 | unknown option 'n1'",
+        "--data=/d | unknown option '--data=/d'",
         "--name=n1 | --data-dir is required",
         "--name n1 --data-dir | --data-dir needs a value: DIR",
         "--data-dir --name n1 | --data-dir needs a value: DIR",
