@@ -5,9 +5,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Suggests the intended name when a user misspells one. */
 public final class NearestName {
+
+  private static final DamerauLevenshteinDistance DISTANCE = new DamerauLevenshteinDistance();
 
   private NearestName() {}
 
@@ -19,9 +22,9 @@ public final class NearestName {
   public static Optional<String> of(String input, Collection<String> candidates) {
     return candidates.stream()
         .min(
-            Comparator.<String>comparingInt(c -> distance(input, c))
+            Comparator.<String>comparingInt(c -> DISTANCE.apply(input, c))
                 .thenComparing(Comparator.naturalOrder()))
-        .filter(c -> distance(input, c) <= Math.max(1, Math.min(input.length(), 9) / 3));
+        .filter(c -> DISTANCE.apply(input, c) <= Math.max(1, Math.min(input.length(), 9) / 3));
   }
 
   /**
@@ -60,34 +63,5 @@ public final class NearestName {
     String hint = hint(input, candidates);
     return (hint.isEmpty() ? "; available: " : hint + " Available: ")
         + String.join(", ", candidates);
-  }
-
-  /**
-   * Returns the optimal string alignment distance, keeping only three rows of the dynamic
-   * programming table.
-   */
-  private static int distance(String a, String b) {
-    int[] beforeLast = new int[b.length() + 1];
-    int[] last = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      last[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int[] row = new int[b.length() + 1];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int replace = last[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        row[j] = Math.min(replace, 1 + Math.min(last[j], row[j - 1]));
-        if (i > 1
-            && j > 1
-            && a.charAt(i - 1) == b.charAt(j - 2)
-            && a.charAt(i - 2) == b.charAt(j - 1)) {
-          row[j] = Math.min(row[j], beforeLast[j - 2] + 1);
-        }
-      }
-      beforeLast = last;
-      last = row;
-    }
-    return last[b.length()];
   }
 }
