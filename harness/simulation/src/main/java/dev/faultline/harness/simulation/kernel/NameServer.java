@@ -1,16 +1,11 @@
 package dev.faultline.harness.simulation.kernel;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import com.google.common.base.Splitter;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.net.InetAddresses;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +13,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Header;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Opcode;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.TextParseException;
 
 /**
  * The DNS server of one container, at the same address as Docker's. It answers A and PTR queries
@@ -27,36 +35,11 @@ public final class NameServer {
   public static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddresses.forString("127.0.0.11"), 53);
 
-  private static final int HEADER_BYTES = 12;
   private static final int MAX_MESSAGE_BYTES = 512;
-  private static final int MAX_LABEL_BYTES = 63;
-  private static final int MAX_NAME_BYTES = 255;
-
-  /** The size of a resource record with a compressed name, without its data. */
-  private static final int RECORD_BYTES = 12;
-
-  // Offsets in the header.
-  private static final int FLAGS = 2;
-  private static final int QDCOUNT = 4;
-  private static final int ANCOUNT = 6;
-
-  // Parts of the flags.
-  private static final int QR = 0x8000;
-  private static final int OPCODE = 0x7800;
-  private static final int RD = 0x100;
-  private static final int RA = 0x80;
-  private static final int NXDOMAIN = 3;
-
-  private static final short TYPE_A = 1;
-  private static final short TYPE_PTR = 12;
-  private static final short CLASS_IN = 1;
-  private static final short POINTER_TO_QUESTION = (short) (0xc000 | HEADER_BYTES);
   private static final int TTL_SECONDS = 600;
 
-  private record Question(String name, short type, int endOffset) {}
-
   private final ListMultimap<String, InetAddress> addressesByName = LinkedListMultimap.create();
-  private final Map<String, String> namesByReverseName = new LinkedHashMap<>();
+  private final Map<Name, Name> namesByReverseName = new LinkedHashMap<>();
   private final UnaryOperator<List<InetAddress>> selection;
 
   /**
@@ -67,19 +50,25 @@ public final class NameServer {
     this.selection = selection;
     for (Map.Entry<String, InetAddress> each : new LinkedHashSet<>(names.dns().entries())) {
       addressesByName.put(each.getKey().toLowerCase(Locale.ROOT), each.getValue());
-      namesByReverseName.putIfAbsent(reverseName(each.getValue()), each.getKey());
+      try {
+        Name host = Name.fromString(each.getKey(), Name.root);
+        namesByReverseName.putIfAbsent(ReverseMap.fromAddress(each.getValue()), host);
+      } catch (TextParseException unused) {
+        // Compose allows longer names than DNS does. No query or answer can contain one.
+      }
     }
   }
 
-  /** Returns the data of the records of a lower-case name, by their type. */
-  private Map<Short, List<byte[]>> recordsOf(String name) {
-    String host = namesByReverseName.get(name);
+  /** Returns the records of all types that {@code name} has. */
+  private List<? extends Record> recordsOf(Name name) {
+    Name host = namesByReverseName.get(name);
     if (host != null) {
-      return Map.of(TYPE_PTR, List.of(encodeName(host)));
+      return List.of(new PTRRecord(name, DClass.IN, TTL_SECONDS, host));
     }
-    List<byte[]> addresses =
-        selection.apply(addressesByName.get(name)).stream().map(InetAddress::getAddress).toList();
-    return addresses.isEmpty() ? Map.of() : Map.of(TYPE_A, addresses);
+    String lowerCase = name.canonicalize().toString(/* omitFinalDot= */ true);
+    return selection.apply(addressesByName.get(lowerCase)).stream()
+        .map(address -> new ARecord(name, DClass.IN, TTL_SECONDS, address))
+        .toList();
   }
 
   /**
@@ -88,60 +77,46 @@ public final class NameServer {
    * Records that do not fit are left out.
    */
   byte @Nullable [] answer(byte[] message) {
-    ByteBuffer query = ByteBuffer.wrap(message);
-    Question question = parse(query);
-    if (question == null) {
+    Message query = parse(message);
+    if (query == null) {
       return null;
     }
-    Map<Short, List<byte[]>> byType = recordsOf(question.name);
-    int flags = QR | RA | (query.getShort(FLAGS) & RD) | (byType.isEmpty() ? NXDOMAIN : 0);
-    ByteBuffer response = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
-    response.putShort(query.getShort(0)).putShort((short) flags).putShort((short) 1);
-    response.position(HEADER_BYTES).put(message, HEADER_BYTES, question.endOffset - HEADER_BYTES);
-    short count = 0;
-    for (byte[] data : byType.getOrDefault(question.type, List.of())) {
-      if (response.remaining() >= RECORD_BYTES + data.length) {
-        response.putShort(POINTER_TO_QUESTION).putShort(question.type).putShort(CLASS_IN);
-        response.putInt(TTL_SECONDS).putShort((short) data.length).put(data);
-        count++;
+    Record question = query.getQuestion();
+    List<? extends Record> records = recordsOf(question.getName());
+    Message response = new Message(query.getHeader().getID());
+    Header header = response.getHeader();
+    header.setFlag(Flags.QR);
+    header.setFlag(Flags.RA);
+    if (query.getHeader().getFlag(Flags.RD)) {
+      header.setFlag(Flags.RD);
+    }
+    header.setRcode(records.isEmpty() ? Rcode.NXDOMAIN : Rcode.NOERROR);
+    response.addRecord(question, Section.QUESTION);
+    for (Record record : records) {
+      if (record.getType() == question.getType()) {
+        response.addRecord(record, Section.ANSWER);
+        // dnsjava's own truncation would drop all records and send the client to TCP.
+        if (response.toWire().length > MAX_MESSAGE_BYTES) {
+          response.removeRecord(record, Section.ANSWER);
+          break;
+        }
       }
     }
-    return Arrays.copyOf(response.putShort(ANCOUNT, count).array(), response.position());
+    return response.toWire();
   }
 
-  private static @Nullable Question parse(ByteBuffer query) {
-    if (query.limit() <= HEADER_BYTES
-        || (query.getShort(FLAGS) & (QR | OPCODE)) != 0
-        || query.getShort(QDCOUNT) != 1) {
+  /** Returns a standard query with one question, or null for any other message. */
+  private static @Nullable Message parse(byte[] message) {
+    try {
+      Message query = new Message(message);
+      boolean isStandard =
+          !query.getHeader().getFlag(Flags.QR)
+              && query.getHeader().getOpcode() == Opcode.QUERY
+              && query.getSection(Section.QUESTION).size() == 1
+              && query.getQuestion().getDClass() == DClass.IN;
+      return isStandard ? query : null;
+    } catch (IOException unused) {
       return null;
     }
-    query.position(HEADER_BYTES);
-    List<String> labels = new ArrayList<>();
-    for (int length = query.get(); length != 0; length = query.get()) {
-      if (length < 0 || length > MAX_LABEL_BYTES || length >= query.remaining()) {
-        return null;
-      }
-      labels.add(new String(ByteQueue.take(query, length), US_ASCII).toLowerCase(Locale.ROOT));
-    }
-    if (query.remaining() < 2 * Short.BYTES || query.position() > HEADER_BYTES + MAX_NAME_BYTES) {
-      return null;
-    }
-    short type = query.getShort();
-    return query.getShort() == CLASS_IN
-        ? new Question(String.join(".", labels), type, query.position())
-        : null;
-  }
-
-  private static String reverseName(InetAddress address) {
-    return String.join(".", Splitter.on('.').splitToList(address.getHostAddress()).reversed())
-        + ".in-addr.arpa";
-  }
-
-  private static byte[] encodeName(String name) {
-    ByteBuffer encoded = ByteBuffer.allocate(name.length() + 2);
-    for (String label : Splitter.on('.').split(name)) {
-      encoded.put((byte) label.length()).put(label.getBytes(US_ASCII));
-    }
-    return encoded.array();
   }
 }

@@ -45,6 +45,13 @@ class NameServerTest {
   }
 
   @Test
+  void anAddressHasTheNameOfItsService() {
+    String question = "013101300130023130" + "07696e2d61646472" + "046172706100" + "000c0001";
+    assertThat(ask(1, question))
+        .isEqualTo("abcd81800001000100000000" + question + "c00c000c000100000258000402646200");
+  }
+
+  @Test
   void onlyAnUnknownNameGetsNxdomain() {
     assertThat(ask(1, NAME + "001c0001")).startsWith("abcd818000010000");
     assertThat(ask(0, NAME + "00010001")).startsWith("abcd818300010000");
