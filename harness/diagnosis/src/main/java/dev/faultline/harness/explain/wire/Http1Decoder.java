@@ -2,27 +2,26 @@ package dev.faultline.harness.explain.wire;
 
 import dev.faultline.harness.ByteText;
 import dev.faultline.harness.system.MessageDecoder;
+import dev.faultline.harness.system.driver.HttpPartReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the requests or the responses of an HTTP/1 connection (RFC 9112). */
 final class Http1Decoder extends WireDecoder {
-
-  private static final Pattern REQUEST_LINE = Pattern.compile("([A-Z]+) (\\S+) HTTP/1\\.[01]");
-  private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})(.*)");
-  private static final Pattern CHUNK_SIZE = Pattern.compile("(\\p{XDigit}{1,7})(;.*)?");
-  private static final int MAX_LINE_BYTES = 16_384;
 
   private record Request(String method, String target) {}
 
@@ -37,99 +36,69 @@ final class Http1Decoder extends WireDecoder {
   /** The index of the current request, or of the request that the current response answers. */
   private int exchange;
 
-  /** The offset of the next line. It becomes the position once a message is complete. */
+  /** The offset after the last valid part. It becomes the position once a message is complete. */
   private int cursor;
+
+  private final HttpPartReader reader;
+  private final ByteBuf input;
 
   Http1Decoder(byte[] data, @Nullable Http1Decoder requestDecoder, MessageDecoders decoders) {
     super(data, decoders);
     this.requestDecoder = requestDecoder;
+    this.reader = new HttpPartReader(/* readsRequests= */ requestDecoder == null);
+    this.input = Unpooled.wrappedBuffer(data);
   }
 
   @Override
   boolean decodeNext() {
-    cursor = position;
-    Matcher first = (requestDecoder == null ? REQUEST_LINE : STATUS_LINE).matcher(readLine(""));
-    NavigableMap<String, String> headers = first.matches() ? readHeaders() : null;
-    if (headers == null) {
-      return false;
-    }
-    if (requestDecoder == null) {
-      Request request = new Request(first.group(1), first.group(2));
-      requests.add(request);
-      addMessages(request.method, request.target, request.target, readBody(headers, false));
-      exchange++;
-      return true;
-    }
-    int status = Integer.parseInt(first.group(1));
     Request request =
-        exchange < requestDecoder.requests.size()
+        requestDecoder != null && exchange < requestDecoder.requests.size()
             ? requestDecoder.requests.get(exchange)
             : new Request("", "");
-    boolean hasBody =
-        status >= 200 && status != 204 && status != 304 && !request.method.equals("HEAD");
-    addMessages(
-        "HTTP " + status,
-        headers.getOrDefault("location", first.group(2).strip()),
-        status == 200 ? request.target : "",
-        hasBody ? readBody(headers, true) : List.of());
-    exchange += status >= 200 ? 1 : 0; // An interim response precedes the final one.
+    HttpObject first = reader.next(input, request.method);
+    if (first == null || first.decoderResult().isFailure()) {
+      return false;
+    }
+    cursor = input.readerIndex();
+    switch (first) {
+      case HttpRequest head -> {
+        requests.add(new Request(head.method().name(), head.uri()));
+        addMessages(head.method().name(), head.uri(), head.uri(), readBody(request));
+        exchange++;
+      }
+      case HttpResponse head -> {
+        int status = head.status().code();
+        addMessages(
+            "HTTP " + status,
+            head.headers().get("location", head.status().reasonPhrase()),
+            status == 200 ? request.target : "",
+            readBody(request));
+        exchange += status >= 200 ? 1 : 0; // An interim response precedes the final one.
+      }
+      default -> {
+        return false;
+      }
+    }
     return true;
   }
 
-  /** Returns the next line without its terminator, or {@code ifIncomplete}. */
-  private String readLine(String ifIncomplete) {
-    for (int at = cursor; at < data.length && at - cursor < MAX_LINE_BYTES; at++) {
-      if (data[at] == '\n') {
-        String line = new String(data, cursor, at - cursor, StandardCharsets.US_ASCII);
-        cursor = at + 1;
-        return line.stripTrailing();
-      }
-    }
-    return ifIncomplete;
-  }
-
-  /** Returns the header fields by lower-case name, or null if they are incomplete or malformed. */
-  private @Nullable NavigableMap<String, String> readHeaders() {
-    NavigableMap<String, String> headers = new TreeMap<>();
-    for (String line = readLine("?"); !line.isEmpty(); line = readLine("?")) {
-      int colon = line.indexOf(':');
-      if (colon < 0) {
-        return null;
-      }
-      headers.put(
-          line.substring(0, colon).toLowerCase(Locale.ROOT), line.substring(colon + 1).strip());
-    }
-    return headers;
-  }
-
   /** Returns the parts of the body that were sent, which may be incomplete. */
-  private List<Chunk> readBody(NavigableMap<String, String> headers, boolean isResponse) {
-    if (!headers.getOrDefault("transfer-encoding", "").equalsIgnoreCase("chunked")) {
-      String length = headers.getOrDefault("content-length", "");
-      return List.of(
-          readChunk(
-              length.matches("\\d{1,9}")
-                  ? Integer.parseInt(length)
-                  : isResponse ? data.length : 0));
-    }
+  private List<Chunk> readBody(Request answered) {
     List<Chunk> chunks = new ArrayList<>();
-    Matcher size = CHUNK_SIZE.matcher("");
-    while (size.reset(readLine("")).matches()) {
-      int length = Integer.parseInt(size.group(1), 16);
-      if (length == 0) {
-        var unusedTrailers = readHeaders();
-        break;
+    while (true) {
+      HttpObject part = reader.next(input, answered.method);
+      if (part != null && part.decoderResult().isFailure()) {
+        return chunks;
       }
-      chunks.add(readChunk(length));
-      var unusedTerminator = readLine("");
+      cursor = input.readerIndex();
+      if (part instanceof HttpContent piece && piece.content().isReadable()) {
+        int from = piece.content().arrayOffset(); // The content is a slice of the data.
+        chunks.add(new Chunk(from, from + piece.content().readableBytes()));
+      }
+      if (part == null || part instanceof LastHttpContent) {
+        return chunks;
+      }
     }
-    return chunks;
-  }
-
-  private Chunk readChunk(int length) {
-    int from = cursor;
-    cursor += Math.min(length, data.length - from);
-    return new Chunk(from, cursor);
   }
 
   /**

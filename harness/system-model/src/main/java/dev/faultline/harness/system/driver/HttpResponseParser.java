@@ -1,49 +1,41 @@
 package dev.faultline.harness.system.driver;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
 import java.net.ProtocolException;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Parses one HTTP/1.x response as its bytes arrive. See RFC 9112. */
+/** Collects one HTTP/1.x response as its bytes arrive. */
 final class HttpResponseParser {
 
-  private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.(\\d) (\\d{3})( .*)?");
-  private static final int MAX_LINE_BYTES = 1 << 16;
-
-  private enum State {
-    STATUS,
-    HEADERS,
-    BODY,
-    BODY_UNTIL_CLOSE,
-    CHUNK_SIZE,
-    CHUNK,
-    CHUNK_END,
-    TRAILERS,
-    DONE
-  }
-
-  private final boolean isHeadRequest;
-  private final StringBuilder line = new StringBuilder();
-  private final Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final HttpPartReader reader = new HttpPartReader(/* readsRequests= */ false);
   private final ByteArrayOutputStream body = new ByteArrayOutputStream();
-  private State state = State.STATUS;
-  private int status;
-  private boolean isPersistent;
+  private final String method;
 
-  /** The number of bytes that remain of the body or of the current chunk. */
-  private long remaining;
+  /** The received bytes that have not been parsed yet. */
+  private ByteBuf input = Unpooled.EMPTY_BUFFER;
+
+  /** The status and header fields of the final response, once they have arrived. */
+  private @Nullable HttpResponse head;
+
+  private boolean isComplete;
 
   /** Creates a parser for the response to a request with {@code method}. */
   HttpResponseParser(String method) {
-    this.isHeadRequest = method.equals("HEAD");
+    this.method = method;
   }
 
   /**
@@ -51,131 +43,44 @@ final class HttpResponseParser {
    * complete.
    */
   boolean accept(byte[] data, int length) throws ProtocolException {
-    for (int at = 0; at < length; ) {
-      switch (state) {
-        case DONE -> {
-          isPersistent = false; // No request explains the extra bytes.
-          return true;
-        }
-        case BODY_UNTIL_CLOSE -> {
-          body.write(data, at, length - at);
-          at = length;
-        }
-        case BODY, CHUNK -> {
-          int count = (int) Math.min(remaining, length - at);
-          body.write(data, at, count);
-          at += count;
-          remaining -= count;
-          if (remaining == 0) {
-            state = state == State.BODY ? State.DONE : State.CHUNK_END;
-          }
-        }
-        case STATUS, HEADERS, CHUNK_SIZE, CHUNK_END, TRAILERS -> acceptLineByte(data[at++]);
+    input = Unpooled.copiedBuffer(input, Unpooled.wrappedBuffer(data, 0, length));
+    for (HttpObject part; !isComplete && (part = reader.next(input, method)) != null; ) {
+      if (part.decoderResult().isFailure()) {
+        throw new ProtocolException(
+            "invalid response: " + part.decoderResult().cause().getMessage());
+      }
+      if (part instanceof HttpResponse response && response.status().code() >= 200) {
+        head = response; // Interim responses are skipped.
+      } else if (part instanceof HttpContent content && head != null) {
+        body.writeBytes(ByteBufUtil.getBytes(content.content()));
+        isComplete = part instanceof LastHttpContent;
       }
     }
-    return state == State.DONE;
-  }
-
-  private void acceptLineByte(byte next) throws ProtocolException {
-    if (next == '\n') {
-      String text = line.toString().stripTrailing();
-      line.setLength(0);
-      state = parseLine(text);
-    } else if (line.length() < MAX_LINE_BYTES) {
-      line.append((char) Byte.toUnsignedInt(next));
-    } else {
-      throw new ProtocolException("a line of the response is too long");
-    }
-  }
-
-  /** Consumes a complete line, and returns the next state. */
-  private State parseLine(String text) throws ProtocolException {
-    return switch (state) {
-      case STATUS -> parseStatusLine(text);
-      case HEADERS -> text.isEmpty() ? finishHeaders() : parseHeaderLine(text);
-      case CHUNK_SIZE -> {
-        remaining = parseLength(text.split(";", 2)[0].strip(), 16);
-        yield remaining == 0 ? State.TRAILERS : State.CHUNK;
-      }
-      case CHUNK_END -> {
-        if (!text.isEmpty()) {
-          throw new ProtocolException("a chunk is longer than its declared size");
-        }
-        yield State.CHUNK_SIZE;
-      }
-      case TRAILERS -> text.isEmpty() ? State.DONE : State.TRAILERS;
-      case BODY, BODY_UNTIL_CLOSE, CHUNK, DONE -> throw new IllegalStateException(state.name());
-    };
-  }
-
-  private State parseStatusLine(String text) throws ProtocolException {
-    Matcher parts = STATUS_LINE.matcher(text);
-    if (!parts.matches()) {
-      throw new ProtocolException("invalid status line: \"" + text + "\"");
-    }
-    isPersistent = !parts.group(1).equals("0");
-    status = Integer.parseInt(parts.group(2));
-    return State.HEADERS;
-  }
-
-  private State parseHeaderLine(String text) {
-    int colon = text.indexOf(':');
-    if (colon > 0 && !Character.isWhitespace(text.charAt(0))) {
-      headers
-          .computeIfAbsent(text.substring(0, colon).strip(), unused -> new ArrayList<>())
-          .add(text.substring(colon + 1).strip());
-    }
-    return State.HEADERS;
-  }
-
-  /** Determines the length of the body; see RFC 9112, section 6.3. */
-  private State finishHeaders() throws ProtocolException {
-    if (status < 200) { // An interim response precedes the final one.
-      headers.clear();
-      return State.STATUS;
-    }
-    isPersistent &= !headerContains("Connection", "close");
-    if (isHeadRequest || status == 204 || status == 304) {
-      return State.DONE;
-    }
-    if (headerContains("Transfer-Encoding", "chunked")) {
-      return State.CHUNK_SIZE;
-    }
-    List<String> lengths = headers.get("Content-Length");
-    if (lengths == null) {
-      isPersistent = false;
-      return State.BODY_UNTIL_CLOSE;
-    }
-    remaining = parseLength(lengths.getFirst(), 10);
-    return remaining == 0 ? State.DONE : State.BODY;
-  }
-
-  private boolean headerContains(String header, String token) {
-    return headers.getOrDefault(header, List.of()).stream()
-        .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains(token));
-  }
-
-  private static long parseLength(String digits, int radix) throws ProtocolException {
-    try {
-      return Integer.toUnsignedLong(Integer.parseUnsignedInt(digits, radix));
-    } catch (NumberFormatException unused) {
-      throw new ProtocolException("invalid length: \"" + digits + "\"");
-    }
+    return isComplete;
   }
 
   /** Returns whether the response is complete if the server closes the connection now. */
   boolean endsWithConnection() {
-    return state == State.BODY_UNTIL_CLOSE;
+    return head != null
+        && !isComplete
+        && !HttpUtil.isContentLengthSet(head)
+        && !HttpUtil.isTransferEncodingChunked(head);
   }
 
   /** Returns whether the connection can carry another request after the complete response. */
   boolean isPersistent() {
-    return isPersistent;
+    return isComplete
+        && !input.isReadable() // No request would explain further bytes.
+        && Objects.requireNonNull(head).protocolVersion().isKeepAliveDefault()
+        && HttpUtil.isKeepAlive(head);
   }
 
   HttpReply response() {
+    HttpResponse response = Objects.requireNonNull(head);
+    Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    response.headers().names().forEach(name -> headers.put(name, response.headers().getAll(name)));
     return new HttpReply(
-        status,
+        response.status().code(),
         HttpHeaders.of(headers, (name, value) -> true),
         body.toString(StandardCharsets.UTF_8));
   }

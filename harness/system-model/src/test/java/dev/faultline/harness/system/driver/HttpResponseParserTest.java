@@ -23,7 +23,8 @@ class HttpResponseParserTest {
           GET  | HTTP/1.1 200 OK~no colon~Content-Length: 2~~hi                              | 200 [hi] reusable
           GET  | HTTP/1.1 200 OK~Transfer-Encoding: chunked~~1;a=b~h~1~i~0~Sum: 1~~          | 200 [hi] reusable
           GET  | HTTP/1.1 200 OK~Content-Length: 9~Transfer-Encoding: chunked~~2~hi~0~~      | 200 [hi] reusable
-          GET  | HTTP/1.1 200 OK^Transfer-Encoding: chunked^^2^hi^0^^                        | 200 [hi] reusable
+          GET  | HTTP/1.1 200 OK^Transfer-Encoding: chunked^^2~hi~0~~                        | 200 [hi] reusable
+          GET  | HTTP/1.1 200 OK^Transfer-Encoding: chunked^^2^hi^0^^                        | malformed
           GET  | HTTP/1.1 100 Continue~~HTTP/1.1 204 No Content~~                            | 204 [] reusable
           HEAD | HTTP/1.1 200 OK~Content-Length: 2~~                                         | 200 [] reusable
           GET  | HTTP/1.1 200 OK~Connection: Close~Content-Length: 0~~                       | 200 [] closed
