@@ -26,7 +26,7 @@ class ShrinkCommandTest {
 
   @Tag("nightly")
   @ParameterizedTest
-  @CsvSource("paxos, accept-below-promise, ' asks for promises under number '")
+  @CsvSource("paxos, accept-below-promise, ' sent Prepare with ballot '")
   void aFindingIsMadeSmallAndStillShows(String system, String bug, String step) throws Exception {
     Ran found =
         run(
@@ -74,7 +74,7 @@ class ShrinkCommandTest {
   @Test
   @Tag("scheduled")
   void aStaleReadIsShrunkAndItsStoryNamesTheLeader() throws Exception {
-    aFindingIsMadeSmallAndStillShows("raft", "leader-local-read", " leads term ");
+    aFindingIsMadeSmallAndStillShows("raft", "leader-local-read", " became leader of term ");
   }
 
   private static int lines(String text) {

@@ -350,7 +350,7 @@ class VariedRunsIT {
         .containsPattern("ran .*racy.c: put");
 
     shrink(8);
-    assertThat(latest().story()).content().contains("a thread of n1 stalls", "(racy.c:");
+    assertThat(latest().story()).content().contains("a thread of n1 stalled", "(racy.c:");
   }
 
   private void findTheBug(String flags, int rate) throws Exception {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.story;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
@@ -13,7 +14,6 @@ import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.system.StoryStep.Importance;
 import dev.faultline.harness.system.StorySubject;
 import dev.faultline.results.OperationText;
-import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,25 +45,23 @@ record ClientSteps(
    * when the client could rely on it.
    */
   private StoryStep step(int invocation) {
-    int completion = history.counterpart(invocation);
     if (!RecordedOperations.hasKnownOutcome(history, invocation)) {
       return new StoryStep(
           history.timeNanos(invocation),
           Importance.ESSENTIAL,
-          "%s asks %s to %s, and never learns the outcome"
+          "%s sent %s to %s; the outcome is unknown"
               .formatted(
-                  clientName(invocation), responder(invocation), describeRequest(invocation)));
+                  clientName(invocation), describeRequest(invocation), responder(invocation)));
     }
+    int completion = history.counterpart(invocation);
     return new StoryStep(
         history.timeNanos(completion),
         Importance.ESSENTIAL,
-        "%s tells %s, which asked at %s s to %s: %s"
+        "%s (%s, sent at %s)"
             .formatted(
-                responder(invocation),
+                describeResponse(invocation, completion),
                 clientName(invocation),
-                NumberText.seconds(history.timeNanos(invocation)),
-                describeRequest(invocation),
-                describeResponse(invocation, completion)));
+                Times.instant(history.timeNanos(invocation))));
   }
 
   private String responder(int invocation) {
@@ -82,21 +80,19 @@ record ClientSteps(
     if (argument instanceof Json.Array(List<Json> pair)
         && pair.size() == 2
         && history.f(invocation).equals("cas")) {
-      return "change %s from %s to %s"
+      return "compare-and-set %s from %s to %s"
           .formatted(
               key,
               RecordedOperations.text(pair.getFirst()),
               RecordedOperations.text(pair.getLast()));
     }
     return switch (history.f(invocation)) {
-      case "read" -> "read " + key;
-      case RulesChecker.EXPECT -> "check the rule " + key;
-      case "write" ->
-          "write "
-              + RecordedOperations.text(argument)
-              + (history.key(invocation) == null ? "" : " to " + key);
-      case RevisionChecker.POLL_WATCHES -> "poll its open watches";
-      case "watch" -> "watch from revision " + RecordedOperations.text(argument);
+      case "read" -> history.key(invocation) == null ? "a read" : "a read of " + key;
+      case RulesChecker.EXPECT -> "a check of the rule " + key;
+      case "write" -> "write " + withKey(invocation, RecordedOperations.text(argument));
+      case "txn" -> "transaction " + RecordedOperations.text(argument);
+      case RevisionChecker.POLL_WATCHES -> "a poll of the open watches";
+      case "watch" -> "a watch from revision " + RecordedOperations.text(argument);
       default ->
           history.f(invocation)
               + (Json.NULL.equals(argument)
@@ -107,32 +103,46 @@ record ClientSteps(
     };
   }
 
+  private String withKey(int invocation, String value) {
+    return history.key(invocation) == null ? value : history.key(invocation) + "=" + value;
+  }
+
   private String describeResponse(int invocation, int completion) {
+    String node = responder(invocation);
+    String request = describeRequest(invocation);
     if (history.type(completion) == EventType.FAIL) {
       OperationError error = history.error(completion);
-      return "refused" + (error == null ? "" : " (" + error.code() + ")");
+      return request + " failed on " + node + (error == null ? "" : ": " + error.code());
     }
+    Json result = history.value(completion);
+    String answered = node + " answered " + request + " with ";
     String queueKey = RecordedOperations.queueKey(history, invocation);
     return switch (history.f(invocation)) {
-      case "read", "txn" -> listAbbreviator.text(history.value(completion));
+      case "read" ->
+          node + " answered a read with " + withKey(invocation, listAbbreviator.text(result));
+      case "txn" -> node + " acknowledged transaction " + listAbbreviator.text(result);
       case RulesChecker.EXPECT ->
-          RulesChecker.describe(history, completion) + ruleFirstFailsOrLastHoldsSuffix(completion);
-      case RevisionChecker.POLL_WATCHES -> describePoll(history.value(completion));
-      case "watch" -> describeRevisions(history.value(completion));
+          answered + RulesChecker.describe(history, completion) + ruleSuffix(completion);
+      case RevisionChecker.POLL_WATCHES -> answered + describePoll(result);
+      case "watch" -> answered + describeRevisions(result);
       default ->
-          "done"
+          node
+              + " acknowledged "
+              + request
               + (queueKey == null
                   ? ""
-                  : ", with " + queueKey + leaseSuffix(RecordedOperations.lease(queueKey)));
+                  : " with key " + queueKey + leaseSuffix(RecordedOperations.lease(queueKey)));
     };
   }
 
-  private String ruleFirstFailsOrLastHoldsSuffix(int completion) {
+  private String ruleSuffix(int completion) {
     Integer violation = subject.finding().impossibleEvent();
     if (violation == null) {
       return "";
     }
-    return violation == completion ? " (the rule first fails)" : " (the rule last holds)";
+    return violation == completion
+        ? "; the first check that failed"
+        : "; the last check that passed";
   }
 
   private static String leaseSuffix(String lease) {

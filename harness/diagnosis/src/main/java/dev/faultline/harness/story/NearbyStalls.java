@@ -1,9 +1,9 @@
 package dev.faultline.harness.story;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.run.StallsFile;
 import dev.faultline.harness.system.StoryStep;
-import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -51,10 +51,10 @@ public record NearbyStalls(History history, List<Integer> invocations, long find
 
   private static StoryStep step(StallsFile.Stall stall) {
     String text =
-        "a thread of %s stalls for %s%s%s"
+        "a thread of %s stalled for %s%s%s"
             .formatted(
                 stall.node(),
-                NumberText.duration(stall.durationNanos()),
+                Times.duration(stall.durationNanos()),
                 stall.site().isEmpty() ? "" : " before " + stall.site() + ",",
                 stall.stack().isEmpty()
                     ? ""

@@ -120,7 +120,7 @@ public final class Story {
           new StoryStep(
               failure.timeNanos(),
               failure.nodes().size() > 1 ? Importance.ESSENTIAL : Importance.TURNING_POINT,
-              "brief power loss on %s; unsynced writes are lost"
+              "brief power loss on %s; unsynced writes were lost"
                   .formatted(ScreenText.joinWithAnd(failure.nodes()))));
     }
     if (nodes.isEmpty()) {
@@ -132,7 +132,7 @@ public final class Story {
                       term.fromNanos(),
                       Importance.TURNING_POINT,
                       term.node(),
-                      "is observed as the leader")));
+                      "was observed as the leader")));
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));
@@ -188,7 +188,7 @@ public final class Story {
             .map(result ->
                 result.summary() + (isOnlyLogged(result) ? " (at this time or earlier)" : ""))
             .findFirst()
-            .orElse("nothing is wrong");
+            .orElse("no violation");
     int last = history.place(history.size() - 1);
     return new Finding(Finding.Severity.VIOLATION, claim, null, List.of(last), List.of());
   }

@@ -36,7 +36,7 @@ class StoryTest {
         {"index":2,"time":1100000000,"process":0,"type":"ok","f":"write","key":"k0","value":7,"node":"n2"}
         """);
 
-    assertThat(firstStep(file)).contains("n2 is observed as the leader");
+    assertThat(firstStep(file)).contains("n2 was observed as the leader");
   }
 
   @Test

@@ -20,7 +20,7 @@ final class CrashAfterWrite {
     private static final long serialVersionUID = 1;
 
     private PowerFailure(String change) {
-      super("loses its power right after this: " + change, null, false, false);
+      super("lost power right after '" + change + "'", null, false, false);
     }
   }
 

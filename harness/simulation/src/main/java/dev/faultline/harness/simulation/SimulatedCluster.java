@@ -172,13 +172,15 @@ public final class SimulatedCluster extends VirtualCluster {
     network.isolate(host.name, dropsOutgoing, dropsIncoming);
     host.traceFault(
         !dropsIncoming
-            ? "is not heard any more"
-            : dropsOutgoing ? "is cut off" : "hears nothing any more");
+            ? "was partitioned: its outgoing messages were dropped"
+            : dropsOutgoing
+                ? "was partitioned from the other nodes"
+                : "was partitioned: its incoming messages were dropped");
   }
 
   void endIsolation() {
     if (isolatedHost != null) {
-      isolatedHost.traceFault("has its links back");
+      isolatedHost.traceFault("was reconnected");
     }
     isolatedHost = null;
     network.endIsolation();

@@ -227,7 +227,7 @@ final class SimulatedHost implements VirtualCluster.Node {
   /** Pauses or resumes the node, independently of pauses in the fault plan. */
   void setSuspended(boolean suspend) {
     if (suspend != suspended) {
-      traceFault(suspend ? "stands still" : "goes on");
+      traceFault(suspend ? "was paused" : "resumed");
     }
     suspended = suspend;
     runPendingTasks();

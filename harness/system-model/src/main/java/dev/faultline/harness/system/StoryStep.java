@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param nanos when it happened
  * @param importance decides which steps are shown if there are too many
  * @param node the node that acts; null if {@code action} is a complete clause
- * @param action what happened, such as "leads term 2". Unless they are essential, only the last few
- *     steps with the same action are shown
+ * @param action what happened, such as "became leader of term 2". Unless they are essential, only
+ *     the last few steps with the same action are shown
  */
 public record StoryStep(long nanos, Importance importance, @Nullable String node, String action) {
 

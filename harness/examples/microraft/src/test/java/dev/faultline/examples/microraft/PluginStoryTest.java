@@ -103,7 +103,7 @@ class PluginStoryTest {
           .extracting(StoryStep::text)
           .satisfiesExactly(
               text -> assertThat(text).isEqualTo("n2 announces its crash"),
-              text -> assertThat(text).startsWith("n2 throws IllegalStateException in "),
+              text -> assertThat(text).startsWith("n2 threw IllegalStateException in "),
               text -> assertThat(text).startsWith("=> n2 crashed"));
       assertThat(story).extracting(StoryStep::nanos).containsOnly(story.getLast().nanos());
     }

@@ -155,10 +155,10 @@ final class BundledNarrator implements Narrator {
         .ifPresent(read ->
             reasons.add(
                 read.isLeader()
-                    ? "answers as the leader of term "
+                    ? "served a read as leader of term "
                         + read.term()
-                        + ", although no majority has confirmed its leadership since the request"
-                    : "answers without contacting a leader"));
+                        + " without confirming its leadership with a majority"
+                    : "served a read without contacting the leader"));
     // The last relevant entry that any node had applied when the read was invoked.
     eventsUntil(invokedNanos, IncarnationEvent.Applied.class)
         .map(IncarnationEvent.Applied::entry)
@@ -167,11 +167,10 @@ final class BundledNarrator implements Narrator {
         .filter(entry -> entry.index() > appliedIndexAt(node, servedNanos))
         .ifPresent(entry ->
             reasons.add(
-                "has not applied "
+                "had not yet applied "
                     + NodeSteps.describeEntry(entry)
-                    + " yet"
                     + (readIndexCovered(node, invokedNanos, servedNanos, entry)
-                        ? ", though its leader told it to wait for that"
+                        ? ", although the read index included it"
                         : "")));
     return reasons.isEmpty()
         ? Optional.empty()
@@ -232,8 +231,7 @@ final class BundledNarrator implements Narrator {
     return since == null
         ? Optional.empty()
         : Optional.of(
-            ("%s grants the turn to %s, waiting since entry %d, although %s has been waiting since"
-                    + " entry %d")
+            "%s chose the waiter %s, queued in entry %d, ahead of %s, queued in entry %d"
                 .formatted(
                     node,
                     queueKey,

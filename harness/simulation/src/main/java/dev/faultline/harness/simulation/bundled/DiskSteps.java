@@ -64,9 +64,7 @@ final class DiskSteps {
       sink.addStep(
           synced,
           Importance.ESSENTIAL,
-          "has deleted "
-              + voteFile
-              + ", the file that held that vote, and continues with later files");
+          "deleted " + voteFile + ", the log file that contained that vote");
     }
   }
 
@@ -78,7 +76,7 @@ final class DiskSteps {
       sink.addStep(
           created.onSynced(),
           Importance.TURNING_POINT,
-          "continues in a new file, " + String.join(" and ", created.names()));
+          "created the log file " + String.join(" and ", created.names()));
     }
   }
 }

@@ -78,7 +78,7 @@ abstract class NodeSteps {
     if (compaction != null && (hasUnappliedEntry || subject.isAboutRevisions())) {
       addEssentialStep(
           compaction,
-          "applies " + describeEntry(compaction.entry()) + " and discards older revisions");
+          "applied " + describeEntry(compaction.entry()) + " and discarded older revisions");
     }
     return steps;
   }
@@ -93,11 +93,12 @@ abstract class NodeSteps {
       case NodeEvent.Failed unused when markSeen("failure") -> diskSteps.addNewFiles();
       case IncarnationEvent.ApplyFailed failed -> {
         hasUnappliedEntry = true;
-        addEssentialStep(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
+        addEssentialStep(
+            failed, "failed to apply entry " + failed.index() + ": " + failed.command());
       }
       case IncarnationEvent.ProposedLeaseExpiry end
           when subject.violates(ServerInvariant.LEASES_END, ServerInvariant.LEASES_LAST) ->
-          addStep(end, Importance.TURNING_POINT, "proposes to expire lease " + end.lease());
+          addStep(end, Importance.TURNING_POINT, "proposed to expire lease " + end.lease());
       case IncarnationEvent.Recovered recovered -> recoveredStates.put(recovered.node(), recovered);
       case IncarnationEvent.Forwarded forwarded -> onForwarded(forwarded);
       case IncarnationEvent.Synced synced -> diskSteps.onSynced(synced);
@@ -117,7 +118,7 @@ abstract class NodeSteps {
       long snapshot = recovered == null ? 0 : recovered.snapshotIndex();
       String withoutSnapshot =
           subject.violates(ServerInvariant.MEMBERS_OF_LOG)
-              ? ", from its log: it has no snapshot"
+              ? ", from its log, without a snapshot"
               : "";
       addStep(
           started,
@@ -126,10 +127,8 @@ abstract class NodeSteps {
               : Importance.TURNING_POINT,
           MachineSteps.describeRestart(started)
               + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot)
-              + (reusesIncarnation ? ", and reuses incarnation number " + before : "")
-              + (lostEntries.isEmpty()
-                  ? ""
-                  : "; not on its disk: " + describeEntries(lostEntries)));
+              + (reusesIncarnation ? ", and reused incarnation number " + before : "")
+              + (lostEntries.isEmpty() ? "" : "; it had lost " + describeEntries(lostEntries)));
     }
   }
 
@@ -145,7 +144,7 @@ abstract class NodeSteps {
         && markSeen("forwarded to " + forwarded.peer() + ": " + proposal.proposal())) {
       addEssentialStep(
           forwarded,
-          "forwards a proposal (%s) to %s, which it believes to be the leader"
+          "forwarded a proposal (%s) to %s, which it considered the leader"
               .formatted(proposal.effect().orElse("of another kind"), forwarded.peer()));
     }
   }
@@ -177,9 +176,8 @@ abstract class NodeSteps {
       addEssentialStep(
           event,
           same
-              ? "applies %s, which was already applied as entry %d"
-                  .formatted(describeEntry(entry), first.index())
-              : "skips %s as a duplicate of %s, because both have the proposal number %s"
+              ? "applied %s, a duplicate of entry %d".formatted(describeEntry(entry), first.index())
+              : "skipped %s as a duplicate of %s, because both had proposal number %s"
                   .formatted(describeEntry(entry), describeEntry(first), entry.proposal()));
     }
   }

@@ -61,7 +61,7 @@ final class PaxosSteps extends NodeSteps {
       addStep(
           prepare,
           importanceOf(prepare),
-          "asks for promises under number %d, for slots %d and up"
+          "sent Prepare with ballot %d for slots %d and up"
               .formatted(prepare.number(), prepare.firstSlot()));
     }
   }
@@ -71,22 +71,22 @@ final class PaxosSteps extends NodeSteps {
       return;
     }
     String text =
-        "promises %s to accept nothing below %d".formatted(promised.proposer(), promised.number());
+        "sent %s a Promise for ballot %d".formatted(promised.proposer(), promised.number());
     List<String> omitted = valuesOmittedFromPromise(promised);
     List<String> reportedValues =
         promised.accepted().stream()
             .filter(accepted -> subject.includes(accepted.entry()))
-            .map(accepted -> describeValueAndSlot(accepted.entry()) + " under " + accepted.number())
+            .map(accepted ->
+                describeValueAndSlot(accepted.entry()) + " at ballot " + accepted.number())
             .toList();
     if (!omitted.isEmpty()) {
       addEssentialStep(
-          promised,
-          text + ", and does not report that it has accepted " + Conjunctions.and(omitted));
+          promised, text + " without reporting that it had accepted " + Conjunctions.and(omitted));
     } else if (!reportedValues.isEmpty()) {
       addStep(
           promised,
           importanceOf(promised),
-          text + ", and reports that it has accepted " + Conjunctions.and(reportedValues));
+          text + ", reporting that it had accepted " + Conjunctions.and(reportedValues));
     } else if (isEvidence(promised)) {
       addEssentialStep(promised, text);
     }
@@ -120,22 +120,22 @@ final class PaxosSteps extends NodeSteps {
       addStep(
           proposal,
           nodes.isEmpty() ? Importance.ESSENTIAL : Importance.TURNING_POINT,
-          "proposes under number "
+          "started proposing at ballot "
               + proposal.number()
               + (nodes.isEmpty()
                   ? ", without a promise from any other node"
-                  : ", with the promises of " + Conjunctions.and(List.copyOf(nodes))));
+                  : ", with promises from " + Conjunctions.and(List.copyOf(nodes))));
     }
     if (!subject.includes(entry)) {
       return;
     }
     PaxosEvent.Proposed before = latestProposals.put(entry.index(), proposal);
     if (before == null || isSameValue(before.entry(), entry)) {
-      addStep(proposal, Importance.BACKGROUND, "proposes " + describeValueAndSlot(entry));
+      addStep(proposal, Importance.BACKGROUND, "proposed " + describeValueAndSlot(entry));
     } else {
       addEssentialStep(
           proposal,
-          "proposes %s under %d, where %s had proposed %s under %d"
+          "proposed %s at ballot %d, although %s had proposed %s at ballot %d"
               .formatted(
                   describeValueAndSlot(entry),
                   proposal.number(),
@@ -164,7 +164,7 @@ final class PaxosSteps extends NodeSteps {
     if (chosen != null && allowed.slot() < chosen.index() && !subject.invocations().isEmpty()) {
       addEssentialStep(
           allowed,
-          "lets %s answer a read as of slot %d, but %s is chosen"
+          "let %s serve a read at slot %d, although %s had been chosen"
               .formatted(allowed.reader(), allowed.slot(), describeValueAndSlot(chosen)));
     }
   }
@@ -182,11 +182,11 @@ final class PaxosSteps extends NodeSteps {
     addStep(
         appliedEvent,
         Importance.BACKGROUND,
-        "applies "
+        "applied "
             + describeValueAndSlot(entry)
             + (nodes.isEmpty()
                 ? ""
-                : ", which " + Conjunctions.and(List.copyOf(nodes)) + " also accepted"));
+                : ", which " + Conjunctions.and(List.copyOf(nodes)) + " had accepted"));
   }
 
   private static String describeValueAndSlot(LogEntry entry) {
@@ -194,6 +194,6 @@ final class PaxosSteps extends NodeSteps {
   }
 
   private static String describeValue(LogEntry entry) {
-    return entry.proposal() == null ? "nothing" : entry.effect().orElse("a command");
+    return entry.proposal() == null ? "a no-op" : entry.effect().orElse("a command");
   }
 }

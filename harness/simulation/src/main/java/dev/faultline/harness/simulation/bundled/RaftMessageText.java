@@ -5,7 +5,7 @@ import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
 import java.util.Optional;
 
-/** Describes Raft messages as phrases that can follow "sends" or "receives". */
+/** Describes Raft messages as phrases that can follow "sent" or "received". */
 final class RaftMessageText {
 
   private RaftMessageText() {}
@@ -15,23 +15,23 @@ final class RaftMessageText {
     return Optional.ofNullable(
         switch (message) {
           case RaftMessage.VoteRequest request ->
-              "a request for a %s in term %d, with a log that ends with %s"
+              "a %s request for term %d (its log ended at %s)"
                   .formatted(
                       voteKindLabel(request.preVote()),
                       request.term(),
                       new LogEnd(request.lastLogTerm(), request.lastLogIndex()));
           case RaftMessage.VoteResponse response ->
-              "%s as its %s for term %d"
+              "a %s %s for term %d"
                   .formatted(
-                      response.granted() ? "yes" : "no",
+                      response.granted() ? "granted" : "rejected",
                       voteKindLabel(response.preVote()),
                       response.term());
           case RaftMessage.AppendRequest request ->
-              "%s to follow %s, with commit index %d"
+              "%s after %s, with commit index %d"
                   .formatted(
                       request.entries().isEmpty()
                           ? "a heartbeat"
-                          : "entries up to entry " + request.entries().getLast().index(),
+                          : "entries up to " + request.entries().getLast().index(),
                       new LogEnd(request.prevLogTerm(), request.prevLogIndex()),
                       request.commitIndex());
           case RaftMessage.AppendResponse response when response.accepted() ->
@@ -39,8 +39,7 @@ final class RaftMessageText {
           case RaftMessage.AppendResponse response when !response.isToEarlierTerm() ->
               "a rejection that asks for entries from %d on".formatted(response.conflictIndex());
           case RaftMessage.ReadIndexResponse response ->
-              "a reply that read %d must see entry %d"
-                  .formatted(response.token(), response.index());
+              "read index %d for request %d".formatted(response.index(), response.token());
           case SnapshotMessage.Part part ->
               "part %d of a snapshot up to entry %d".formatted(part.number(), part.index());
           case SnapshotMessage.Wanted request ->

@@ -56,7 +56,7 @@ final class RaftSteps extends NodeSteps {
         if (isEvidence(preVote)) {
           addEssentialStep(
               preVote,
-              "grants %s a pre-vote for term %d".formatted(preVote.candidate(), preVote.term()));
+              "granted %s a pre-vote for term %d".formatted(preVote.candidate(), preVote.term()));
         }
       }
       case RaftEvent.BecameLeader elected -> {
@@ -64,12 +64,12 @@ final class RaftSteps extends NodeSteps {
         addStep(
             elected,
             Importance.TURNING_POINT,
-            "leads term %d%s"
+            "became leader of term %d%s"
                 .formatted(
                     elected.term(),
                     elected.voters().isEmpty()
                         ? ""
-                        : ", with the votes of " + Conjunctions.and(elected.voters())));
+                        : " with votes from " + Conjunctions.and(elected.voters())));
       }
       case RaftEvent.Appended appended -> onAppended(appended);
       case RaftEvent.Truncated truncation ->
@@ -78,8 +78,8 @@ final class RaftSteps extends NodeSteps {
               truncation.lost().stream().anyMatch(subject::includes)
                   ? Importance.ESSENTIAL
                   : Importance.TURNING_POINT,
-              (truncation.leader() == null ? "" : "follows " + truncation.leader() + " and ")
-                  + "discards "
+              (truncation.leader() == null ? "" : "followed " + truncation.leader() + " and ")
+                  + "truncated "
                   + describeEntries(truncation.lost()));
       case RaftEvent.Committed commitEvent -> onCommitted(commitEvent);
       case RaftEvent.AllowedRead allowed -> onReadAllowed(allowed);
@@ -87,23 +87,23 @@ final class RaftSteps extends NodeSteps {
         if (subject.includes(early.entry())) {
           addEssentialStep(
               early,
-              "acknowledges "
+              "acknowledged "
                   + describeEntry(early.entry())
-                  + " to its client before it is committed");
+                  + " to its client before it was committed");
         }
       }
       case NodeEvent.Sent late when mayBeCausedBySingleMessage() ->
           RaftMessageText.of(late.message())
               .ifPresent(text ->
                   addEssentialStep(
-                      late, "sends %s %s, which is delayed".formatted(late.peer(), text)));
+                      late, "sent %s %s; the message was delayed".formatted(late.peer(), text)));
       case IncarnationEvent.FailedOnMessage received -> onFailedOnMessage(received);
       case RaftEvent.SelfRemovalRequested request -> {
         if (subject.isLivenessFailure() && markSeen(request.node() + " is to leave")) {
           addStep(
               request,
               Importance.TURNING_POINT,
-              "is asked to remove itself, and must transfer its leadership first");
+              "was asked to remove itself, which requires a leadership transfer");
         }
       }
       case RaftEvent.RequestedReadIndex request -> onReadRequest(request);
@@ -138,11 +138,11 @@ final class RaftSteps extends NodeSteps {
         .ifPresent(text ->
             addEssentialStep(
                 received,
-                "receives from %s %s%s"
+                "received %s from %s%s"
                     .formatted(
-                        received.peer(),
                         text,
-                        replies.isEmpty() ? "" : "; it replies with " + replies.getFirst())));
+                        received.peer(),
+                        replies.isEmpty() ? "" : ", and replied with " + replies.getFirst())));
   }
 
   private boolean mayBeCausedBySingleMessage() {
@@ -162,20 +162,20 @@ final class RaftSteps extends NodeSteps {
         && markSeen("read numbers of " + request.node() + " " + startNanos)) {
       addEssentialStep(
           request,
-          "asks %s for a read index with request number %d, which it also used before its restart"
+          "sent %s read index request %d, reusing a number from before its restart"
               .formatted(request.leader(), request.token()));
     }
   }
 
   private void onVoted(RaftEvent.Voted voted) {
-    String vote = "votes for " + voted.candidate() + " in term " + voted.term();
+    String vote = "voted for " + voted.candidate() + " in term " + voted.term();
     if (!markSeen(voted.node() + " " + vote)) {
       return; // This vote was already shown.
     }
     if (voted.voterLogEnd().compareTo(voted.candidateLogEnd()) > 0) {
       addEssentialStep(
           voted,
-          "%s, whose log ends with %s; its own ends with %s"
+          "%s, although the candidate's log ended at %s and its own at %s"
               .formatted(vote, voted.candidateLogEnd(), voted.voterLogEnd()));
     } else if (isEvidence(voted)) {
       addEssentialStep(voted, vote);
@@ -191,16 +191,13 @@ final class RaftSteps extends NodeSteps {
     }
     if (LogEntry.MEMBERS.equals(entry.key())) {
       if (markSeen("held " + entry)) {
-        addStep(
-            appended,
-            importanceOfMembers(entry),
-            "appends " + describeEntry(entry) + " to its log");
+        addStep(appended, importanceOfMembers(entry), "appended " + describeEntry(entry));
       }
     } else if (subject.includes(entry) && markSeen("held " + effectKey(entry))) {
       if (entry.key() != null && entry.value() != null) {
         lastWriteByKey.put(entry.key(), effectKey(entry));
       }
-      addStep(appended, Importance.BACKGROUND, "appends " + describeEntry(entry) + " to its log");
+      addStep(appended, Importance.BACKGROUND, "appended " + describeEntry(entry));
     }
   }
 
@@ -223,18 +220,14 @@ final class RaftSteps extends NodeSteps {
 
   private void onCommitted(RaftEvent.Committed commitEvent) {
     String holders =
-        switch (commitEvent.storedOn().size()) {
-          case 0 -> "disks of no node";
-          case 1 -> "disk of " + commitEvent.storedOn().getFirst();
-          default -> "disks of " + Conjunctions.and(commitEvent.storedOn());
-        };
+        commitEvent.storedOn().isEmpty() ? "no node" : Conjunctions.and(commitEvent.storedOn());
     for (LogEntry entry : commitEvent.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
         if (markSeen("committed " + entry)) {
           addStep(
               commitEvent,
               importanceOfMembers(entry),
-              "commits the membership change in entry " + entry.index());
+              "committed the membership change in entry " + entry.index());
         }
       } else if (subject.includes(entry) && markSeen("committed " + effectKey(entry))) {
         committed = entry;
@@ -242,7 +235,7 @@ final class RaftSteps extends NodeSteps {
         addStep(
             commitEvent,
             isNamed ? Importance.ESSENTIAL : Importance.BACKGROUND,
-            "commits " + describeEntry(entry) + ", which is on the " + holders);
+            "committed " + describeEntry(entry) + ", stored on " + holders);
       }
     }
   }
@@ -256,19 +249,18 @@ final class RaftSteps extends NodeSteps {
         readRequests.get(allowed.reader() + " " + allowed.token());
     if (request != null) {
       addEssentialStep(
-          request,
-          "asks %s for the read index of its read %d".formatted(request.leader(), request.token()));
+          request, "sent %s read index request %d".formatted(request.leader(), request.token()));
     }
     addEssentialStep(
         allowed,
-        "tells %s that its read %d has to see entry %d%s"
+        "answered %s's request %d with read index %d%s"
             .formatted(
                 allowed.reader(),
                 allowed.token(),
                 allowed.index(),
                 allowed.confirmed()
                     ? ""
-                    : ", although no majority has answered a heartbeat sent after that request"));
+                    : ", although no majority had answered a heartbeat since the request"));
   }
 
   /** Adds a step for a read index below a relevant committed entry, which explains a stale read. */
@@ -279,7 +271,7 @@ final class RaftSteps extends NodeSteps {
         && !subject.invocations().isEmpty()) {
       addEssentialStep(
           allowed,
-          "lets %s answer a read as of entry %d, but %s is committed"
+          "gave %s read index %d, although %s was committed"
               .formatted(allowed.reader(), allowed.index(), describeEntry(committed)));
     }
   }

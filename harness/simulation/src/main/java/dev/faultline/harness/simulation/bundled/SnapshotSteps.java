@@ -53,8 +53,8 @@ final class SnapshotSteps {
           sink.addStep(
               sent,
               defaultImportance,
-              ("sends %s a snapshot up to entry %d, because it has compacted the entries that the"
-                      + " follower needs")
+              ("sent %s a snapshot up to entry %d, because it had compacted the entries that the"
+                      + " follower needed")
                   .formatted(sent.peer(), sent.index()));
         }
       }
@@ -64,7 +64,7 @@ final class SnapshotSteps {
         sink.addStep(
             refused,
             defaultImportance,
-            "ignores a snapshot up to entry %d, because it has committed entry %d"
+            "ignored a snapshot up to entry %d, because it had committed entry %d"
                 .formatted(refused.index(), refused.commitIndex()));
       }
       default -> {}
@@ -78,7 +78,7 @@ final class SnapshotSteps {
       sink.addStep(
           sent,
           Importance.ESSENTIAL,
-          "resends %s part %d of the snapshot up to entry %d, with different contents"
+          "resent %s part %d of the snapshot up to entry %d, with different contents"
               .formatted(sent.peer(), sent.chunk(), sent.index()));
     }
   }
@@ -90,7 +90,7 @@ final class SnapshotSteps {
       sink.addStep(
           request,
           defaultImportance,
-          "requests the snapshot of %s from part %d on, after it had requested part %d"
+          "asked %s for snapshot part %d, although it had already asked for part %d"
               .formatted(request.peer(), request.chunk(), before));
     }
   }
@@ -107,13 +107,13 @@ final class SnapshotSteps {
       sink.addStep(
           stored,
           Importance.ESSENTIAL,
-          "finishes writing its own snapshot, which it started before it installed the one up to entry "
+          "finished writing its own snapshot, which it had started before it installed the one up to entry "
               + about.entries().getFirst());
     } else if (defaultImportance == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
       sink.addStep( // Only the first node to store it is shown.
           stored,
           Importance.BACKGROUND,
-          "has stored a snapshot up to entry " + stored.index() + ", replacing its log");
+          "saved a snapshot up to entry " + stored.index() + ", replacing its log");
     }
   }
 
@@ -123,9 +123,9 @@ final class SnapshotSteps {
     sink.addStep(
         installed,
         older ? Importance.ESSENTIAL : Importance.TURNING_POINT,
-        "installs a snapshot up to entry "
+        "installed a snapshot up to entry "
             + installed.index()
             + ", replacing its log"
-            + (older ? ", though it had committed entry " + installed.commitIndex() : ""));
+            + (older ? ", although it had committed entry " + installed.commitIndex() : ""));
   }
 }

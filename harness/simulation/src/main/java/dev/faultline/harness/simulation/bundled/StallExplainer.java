@@ -60,7 +60,7 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
           new StoryStep(
               Math.min(endNanos, all.getLast().nanos()),
               Importance.ESSENTIAL,
-              key.getFirst() + " last sends " + peers + " " + key.getLast()));
+              key.getFirst() + " last sent " + peers + " " + key.getLast()));
     });
     steps.addAll(membershipSteps());
     return steps;
@@ -146,14 +146,17 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
             new StoryStep(
                 endNanos,
                 Importance.ESSENTIAL,
-                "in the log of " + Conjunctions.and(view.getValue()) + " " + view.getKey()))
+                "according to the log of "
+                    + Conjunctions.and(view.getValue())
+                    + ", "
+                    + view.getKey()))
         .toList();
   }
 
   private static String describeMembership(RaftEvent.MembershipChanged membership) {
     return membership.members().isEmpty()
-        ? "there are no members yet"
-        : "the members are "
+        ? "there were no members yet"
+        : "the members were "
             + membership.members()
             + (membership.index() == 0 ? "" : ", as of entry " + membership.index());
   }

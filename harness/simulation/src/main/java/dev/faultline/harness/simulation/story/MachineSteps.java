@@ -59,7 +59,7 @@ public final class MachineSteps {
 
   /** Describes a start other than a node's first, as a phrase to follow the node's name. */
   public static String describeRestart(NodeEvent.Started restart) {
-    return "restarts after " + (restart.repaired() ? "its disk was repaired" : "a power loss");
+    return "restarted after " + (restart.repaired() ? "its disk was repaired" : "a power loss");
   }
 
   /**
@@ -75,13 +75,13 @@ public final class MachineSteps {
       sink.addStep(
           failed,
           Importance.ESSENTIAL,
-          (isRestarting ? "restarts and " : "")
-              + "throws "
+          (isRestarting ? "restarted and " : "")
+              + "threw "
               + (isInFinding ? cause.getClass().getSimpleName() : cause)
               + " in "
               + StackText.of(cause.getStackTrace()));
     } else if (isRestarting) {
-      sink.addStep(failed, Importance.ESSENTIAL, "restarts and reads its disk");
+      sink.addStep(failed, Importance.ESSENTIAL, "restarted and read its disk");
     }
   }
 
@@ -106,8 +106,8 @@ public final class MachineSteps {
     sink.addStep(
         lost,
         Importance.ESSENTIAL,
-        "loses power and its unsynced writes; remaining: "
-            + (shown.isEmpty() ? "no files" : Conjunctions.and(shown))
+        "lost power and its unsynced writes; files left: "
+            + (shown.isEmpty() ? "none" : Conjunctions.and(shown))
             + (shown.size() < remaining.size() ? ", among others" : ""));
   }
 
@@ -124,7 +124,7 @@ public final class MachineSteps {
           sink.addStep(
               cut,
               Importance.ESSENTIAL,
-              "stops in the middle of a write, leaving %s; when it fails to start, that file has %d bytes"
+              "stopped during a write and left %s; that file had %d bytes when the node failed to start"
                   .formatted(file, sizes.get(file.name())));
           return;
         }

@@ -37,13 +37,13 @@ class PaxosStepsTest {
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of(new PaxosEvent.Proposal(3, ONE))),
                 new PaxosEvent.Proposed(6, "n2", 9, TWO)))
         .containsExactly(
-            "ESSENTIAL n1 proposes under number 3, without a promise from any other node",
-            "BACKGROUND n1 proposes k = 1 for slot 7",
-            "BACKGROUND n1 applies k = 1 for slot 7, which n3 also accepted",
-            "BACKGROUND n2 asks for promises under number 9, for slots 7 and up",
-            "BACKGROUND n3 promises n2 to accept nothing below 9, and reports that it has accepted k = 1 for slot 7 under 3",
-            "TURNING_POINT n2 proposes under number 9, with the promises of n3",
-            "ESSENTIAL n2 proposes k = 2 for slot 7 under 9, where n1 had proposed k = 1 under 3");
+            "ESSENTIAL n1 started proposing at ballot 3, without a promise from any other node",
+            "BACKGROUND n1 proposed k = 1 for slot 7",
+            "BACKGROUND n1 applied k = 1 for slot 7, which n3 had accepted",
+            "BACKGROUND n2 sent Prepare with ballot 9 for slots 7 and up",
+            "BACKGROUND n3 sent n2 a Promise for ballot 9, reporting that it had accepted k = 1 for slot 7 at ballot 3",
+            "TURNING_POINT n2 started proposing at ballot 9, with promises from n3",
+            "ESSENTIAL n2 proposed k = 2 for slot 7 at ballot 9, although n1 had proposed k = 1 at ballot 3");
   }
 
   @Test
@@ -61,11 +61,11 @@ class PaxosStepsTest {
                 new NodeEvent.Started(4, "n3", 2, false),
                 RaftStepsTest.found(ServerInvariant.PROMISE_KEPT, first, second, promised)))
         .containsExactly(
-            "ESSENTIAL n1 asks for promises under number 3, for slots 7 and up",
-            "ESSENTIAL n1 proposes under number 3, without a promise from any other node",
-            "ESSENTIAL n2 asks for promises under number 9, for slots 7 and up",
-            "ESSENTIAL n3 promises n2 to accept nothing below 9",
-            "TURNING_POINT n3 restarts after a power loss");
+            "ESSENTIAL n1 sent Prepare with ballot 3 for slots 7 and up",
+            "ESSENTIAL n1 started proposing at ballot 3, without a promise from any other node",
+            "ESSENTIAL n2 sent Prepare with ballot 9 for slots 7 and up",
+            "ESSENTIAL n3 sent n2 a Promise for ballot 9",
+            "TURNING_POINT n3 restarted after a power loss");
   }
 
   @Test
@@ -80,7 +80,7 @@ class PaxosStepsTest {
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of())))
         .last()
         .isEqualTo(
-            "ESSENTIAL n3 promises n2 to accept nothing below 9, and does not report that it has accepted k = 1 for slot 7");
+            "ESSENTIAL n3 sent n2 a Promise for ballot 9 without reporting that it had accepted k = 1 for slot 7");
   }
 
   @Test
@@ -92,7 +92,7 @@ class PaxosStepsTest {
                 new PaxosEvent.AllowedRead(2, "n2", "n3", 7),
                 new PaxosEvent.AllowedRead(3, "n2", "n3", 6)))
         .containsExactly(
-            "BACKGROUND n1 applies k = 1 for slot 7",
-            "ESSENTIAL n2 lets n3 answer a read as of slot 6, but k = 1 for slot 7 is chosen");
+            "BACKGROUND n1 applied k = 1 for slot 7",
+            "ESSENTIAL n2 let n3 serve a read at slot 6, although k = 1 for slot 7 had been chosen");
   }
 }

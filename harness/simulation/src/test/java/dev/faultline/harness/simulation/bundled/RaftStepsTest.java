@@ -57,8 +57,8 @@ class RaftStepsTest {
                 new IncarnationEvent.Recovered(3, "n1", 0, List.of(ONE), 2),
                 new NodeEvent.Started(3, "n1", 2, false)))
         .containsExactly(
-            "BACKGROUND n1 appends entry 7 of term 1 (k = 1) to its log",
-            "ESSENTIAL n1 restarts after a power loss; not on its disk: entry 7 of term 1 (k = 1)");
+            "BACKGROUND n1 appended entry 7 of term 1 (k = 1)",
+            "ESSENTIAL n1 restarted after a power loss; it had lost entry 7 of term 1 (k = 1)");
   }
 
   @Test
@@ -72,9 +72,9 @@ class RaftStepsTest {
                     3, "n1", List.of(new SurvivingFile("wal-1.log", 40, 40))),
                 found(ServerInvariant.PERSISTENT_STATE)))
         .containsExactly(
-            "ESSENTIAL n1 stops in the middle of a write, leaving wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
-            "ESSENTIAL n1 loses power and its unsynced writes; remaining: wal-1.log",
-            "ESSENTIAL n1 restarts and reads its disk");
+            "ESSENTIAL n1 stopped during a write and left wal-1.log with 9 of 20 bytes; that file had 40 bytes when the node failed to start",
+            "ESSENTIAL n1 lost power and its unsynced writes; files left: wal-1.log",
+            "ESSENTIAL n1 restarted and read its disk");
   }
 
   @Test
@@ -89,8 +89,8 @@ class RaftStepsTest {
                 found(ServerInvariant.PERSISTENT_STATE),
                 new NodeEvent.Failed(9, "n2", new IllegalStateException("no"))))
         .containsExactly(
-            "ESSENTIAL n1 loses power and its unsynced writes; remaining: a.snap with 9 of 20 bytes, c, d and e, among others",
-            "ESSENTIAL n1 restarts and reads its disk");
+            "ESSENTIAL n1 lost power and its unsynced writes; files left: a.snap with 9 of 20 bytes, c, d and e, among others",
+            "ESSENTIAL n1 restarted and read its disk");
   }
 
   @Test
@@ -104,10 +104,10 @@ class RaftStepsTest {
                 new RaftEvent.AllowedRead(4, "n2", "n3", 8, 6, false),
                 found(ServerInvariant.READS_ARE_CURRENT)))
         .containsExactly(
-            "ESSENTIAL n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
-            "ESSENTIAL n1 asks n2 for the read index of its read 5",
-            "ESSENTIAL n2 tells n1 that its read 5 has to see entry 6",
-            "ESSENTIAL n2 tells n3 that its read 8 has to see entry 6, although no majority has answered a heartbeat sent after that request");
+            "ESSENTIAL n2 committed entry 7 of term 1 (k = 1), stored on n2 and n3",
+            "ESSENTIAL n1 sent n2 read index request 5",
+            "ESSENTIAL n2 answered n1's request 5 with read index 6",
+            "ESSENTIAL n2 answered n3's request 8 with read index 6, although no majority had answered a heartbeat since the request");
   }
 
   @Test
@@ -119,8 +119,8 @@ class RaftStepsTest {
                 new RaftEvent.Appended(2, "n1", new LogEntry(9, 1, "n2/1/2", "lease 7", null)),
                 new RaftEvent.Appended(3, "n1", new LogEntry(10, 1, "n2/1/3", "other/4", null))))
         .containsExactly(
-            "BACKGROUND n1 appends entry 8 of term 1 (deletes k/4) to its log",
-            "BACKGROUND n1 appends entry 9 of term 1 (deletes lease 7) to its log");
+            "BACKGROUND n1 appended entry 8 of term 1 (deletes k/4)",
+            "BACKGROUND n1 appended entry 9 of term 1 (deletes lease 7)");
   }
 
   @Test
@@ -132,8 +132,7 @@ class RaftStepsTest {
                 new IncarnationEvent.Applied(2, "n2", ONE, false),
                 new IncarnationEvent.Applied(3, "n1", SAME_LATER, false),
                 new IncarnationEvent.Applied(4, "n2", SAME_LATER, true)))
-        .containsExactly(
-            "ESSENTIAL n1 applies entry 9 of term 2 (k = 1), which was already applied as entry 7");
+        .containsExactly("ESSENTIAL n1 applied entry 9 of term 2 (k = 1), a duplicate of entry 7");
   }
 
   @Test
@@ -143,7 +142,7 @@ class RaftStepsTest {
                 About.NOTHING,
                 new RaftEvent.Voted(1, "n1", 2, "n2", new LogEnd(1, 7), new LogEnd(1, 6))))
         .containsExactly(
-            "ESSENTIAL n1 votes for n2 in term 2, whose log ends with entry 6 of term 1; its own ends with entry 7 of term 1");
+            "ESSENTIAL n1 voted for n2 in term 2, although the candidate's log ended at entry 6 of term 1 and its own at entry 7 of term 1");
   }
 
   @Test
@@ -157,10 +156,10 @@ class RaftStepsTest {
                 new IncarnationEvent.SentSnapshot(4, "n1", "n2", 9),
                 new IncarnationEvent.IgnoredSnapshot(5, "n2", 9, 9)))
         .containsExactly(
-            "BACKGROUND n1 sends n2 a snapshot up to entry 5, because it has compacted the entries that the follower needs",
-            "ESSENTIAL n2 installs a snapshot up to entry 5, replacing its log, though it had committed entry 8",
-            "BACKGROUND n1 sends n2 a snapshot up to entry 9, because it has compacted the entries that the follower needs",
-            "BACKGROUND n2 ignores a snapshot up to entry 9, because it has committed entry 9");
+            "BACKGROUND n1 sent n2 a snapshot up to entry 5, because it had compacted the entries that the follower needed",
+            "ESSENTIAL n2 installed a snapshot up to entry 5, replacing its log, although it had committed entry 8",
+            "BACKGROUND n1 sent n2 a snapshot up to entry 9, because it had compacted the entries that the follower needed",
+            "BACKGROUND n2 ignored a snapshot up to entry 9, because it had committed entry 9");
   }
 
   @Test
@@ -174,8 +173,8 @@ class RaftStepsTest {
                 new IncarnationEvent.RequestedSnapshotChunk(4, "n2", "n1", 7, 1),
                 new IncarnationEvent.SentSnapshotChunk(5, "n1", "n2", 7, 5, 1, 222)))
         .containsExactly(
-            "BACKGROUND n2 requests the snapshot of n1 from part 1 on, after it had requested part 2",
-            "ESSENTIAL n1 resends n2 part 1 of the snapshot up to entry 5, with different contents");
+            "BACKGROUND n2 asked n1 for snapshot part 1, although it had already asked for part 2",
+            "ESSENTIAL n1 resent n2 part 1 of the snapshot up to entry 5, with different contents");
   }
 
   @Test
@@ -191,8 +190,8 @@ class RaftStepsTest {
                 new NodeEvent.Started(3, "n1", 2, false),
                 new IncarnationEvent.Applied(4, "n1", other, true)))
         .containsExactly(
-            "ESSENTIAL n1 restarts after a power loss, and reuses incarnation number 1",
-            "ESSENTIAL n1 skips entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both have the proposal number n1/1/1");
+            "ESSENTIAL n1 restarted after a power loss, and reused incarnation number 1",
+            "ESSENTIAL n1 skipped entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both had proposal number n1/1/1");
   }
 
   @Test
@@ -208,7 +207,7 @@ class RaftStepsTest {
                 vote,
                 found(ServerInvariant.PRE_VOTE, would, vote)))
         .containsExactly(
-            "ESSENTIAL n2 grants n1 a pre-vote for term 2", "ESSENTIAL n2 votes for n1 in term 2");
+            "ESSENTIAL n2 granted n1 a pre-vote for term 2", "ESSENTIAL n2 voted for n1 in term 2");
   }
 
   @Test
@@ -227,10 +226,10 @@ class RaftStepsTest {
                 new IncarnationEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
                 found(ServerInvariant.PERSISTENT_STATE, vote)))
         .containsExactly(
-            "ESSENTIAL n1 votes for n3 in term 2",
-            "ESSENTIAL n1 has deleted wal-1.log, the file that held that vote, and continues with later files",
-            "TURNING_POINT n1 continues in a new file, wal-3.log",
-            "TURNING_POINT n1 continues in a new file, wal-4.log");
+            "ESSENTIAL n1 voted for n3 in term 2",
+            "ESSENTIAL n1 deleted wal-1.log, the log file that contained that vote",
+            "TURNING_POINT n1 created the log file wal-3.log",
+            "TURNING_POINT n1 created the log file wal-4.log");
   }
 
   @Test
@@ -247,7 +246,7 @@ class RaftStepsTest {
 
     assertThat(nodes.describeEarlierWaiter("n1", "lock/2", 3, 5))
         .contains(
-            "n1 grants the turn to lock/2, waiting since entry 3, although lock/4 has been waiting since entry 2");
+            "n1 chose the waiter lock/2, queued in entry 3, ahead of lock/4, queued in entry 2");
     assertThat(nodes.describeEarlierWaiter("n1", "lock/4", 3, 5)).isEmpty();
     assertThat(nodes.describeEarlierWaiter("n1", "lock/9", 1, 5)).isEmpty();
   }
@@ -258,7 +257,7 @@ class RaftStepsTest {
         new IncarnationEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
     assertThat(steps(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
         .containsExactly(
-            "ESSENTIAL n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
+            "ESSENTIAL n1 forwarded a proposal (k = 1) to n2, which it considered the leader");
   }
 
   @Test
@@ -273,7 +272,7 @@ class RaftStepsTest {
                 new IncarnationEvent.SavedSnapshot(2, "n2", 10)))
         .last()
         .isEqualTo(
-            "ESSENTIAL n2 finishes writing its own snapshot, which it started before it installed the one up to entry 20");
+            "ESSENTIAL n2 finished writing its own snapshot, which it had started before it installed the one up to entry 20");
   }
 
   @Test
@@ -284,7 +283,7 @@ class RaftStepsTest {
         .singleElement()
         .asString()
         .startsWith(
-            "ESSENTIAL n1 throws IllegalStateException in showsWhereANodeThrew (RaftStepsTest.java:");
+            "ESSENTIAL n1 threw IllegalStateException in showsWhereANodeThrew (RaftStepsTest.java:");
   }
 
   @Test
@@ -300,8 +299,8 @@ class RaftStepsTest {
         .hasSize(3)
         .startsWith(
             "BACKGROUND n1 is cut off",
-            "ESSENTIAL n1 loses power and its unsynced writes; remaining: wal-1.log with 9 of 20 bytes");
-    assertThat(steps.getLast()).startsWith("ESSENTIAL n1 restarts and throws ");
+            "ESSENTIAL n1 lost power and its unsynced writes; files left: wal-1.log with 9 of 20 bytes");
+    assertThat(steps.getLast()).startsWith("ESSENTIAL n1 restarted and threw ");
   }
 
   @Test
@@ -319,7 +318,7 @@ class RaftStepsTest {
         .isEmpty();
     assertThat(steps(About.NOTHING.withWhich(ServerInvariant.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(
-            "ESSENTIAL n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
+            "ESSENTIAL n1 received a pre-vote request for term 3 (its log ended at entry 5 of term 2) from n2, and replied with a granted pre-vote for term 2");
   }
 
   @Test
@@ -337,11 +336,9 @@ class RaftStepsTest {
             nodes.steps(
                 new StorySubject(
                     new HistoryBuilder().build(), finding, List.of(), 0, 2_000_000_000)))
-        .extracting(step -> step.nanos() + " " + step.text().split(" a request| in ", -1)[0])
+        .extracting(step -> step.nanos() + " " + step.text().split(" a vote| in ", -1)[0])
         .containsExactly(
-            "1 n2 sends n1",
-            "2000000000 n1 receives from n2",
-            "2000000000 n1 throws IllegalStateException");
+            "1 n2 sent n1", "2000000000 n1 received", "2000000000 n1 threw IllegalStateException");
   }
 
   @Test
@@ -354,9 +351,9 @@ class RaftStepsTest {
     assertThat(steps(About.NOTHING, events)).isEmpty();
     assertThat(steps(About.NOTHING.withWhich(ServerInvariant.TAKES_PROPOSALS.word()), events))
         .containsExactly(
-            "TURNING_POINT n1 is asked to remove itself, and must transfer its leadership first");
+            "TURNING_POINT n1 was asked to remove itself, which requires a leadership transfer");
     assertThat(steps(About.NOTHING.withWhich(ServerInvariant.LEASES_END.word()), events))
-        .containsExactly("TURNING_POINT n1 proposes to expire lease 7");
+        .containsExactly("TURNING_POINT n1 proposed to expire lease 7");
   }
 
   @Test
@@ -369,8 +366,8 @@ class RaftStepsTest {
                 new RaftEvent.Appended(2, "n2", change),
                 new RaftEvent.Committed(3, "n1", List.of(change), List.of("n1", "n2"))))
         .containsExactly(
-            "TURNING_POINT n1 appends entry 8 of term 1 (members = n1, n2) to its log",
-            "TURNING_POINT n1 commits the membership change in entry 8");
+            "TURNING_POINT n1 appended entry 8 of term 1 (members = n1, n2)",
+            "TURNING_POINT n1 committed the membership change in entry 8");
   }
 
   @Test
@@ -384,8 +381,8 @@ class RaftStepsTest {
                 new NodeEvent.Started(4, "n2", 2, false),
                 new RaftEvent.RequestedReadIndex(5, "n2", "n1", 7)))
         .containsExactly(
-            "TURNING_POINT n2 restarts after a power loss",
-            "ESSENTIAL n2 asks n1 for a read index with request number 7, which it also used before its restart");
+            "TURNING_POINT n2 restarted after a power loss",
+            "ESSENTIAL n2 sent n1 read index request 7, reusing a number from before its restart");
   }
 
   @Test
@@ -398,7 +395,7 @@ class RaftStepsTest {
     assertThat(steps(About.NOTHING, events)).isEmpty();
     assertThat(steps(About.NOTHING.withRevisions(6), events))
         .containsExactly(
-            "ESSENTIAL n1 applies entry 9 of term 1 (oldest revision = 6) and discards older revisions");
+            "ESSENTIAL n1 applied entry 9 of term 1 (oldest revision = 6) and discarded older revisions");
   }
 
   private static LogEntry compaction(long index, String revision) {

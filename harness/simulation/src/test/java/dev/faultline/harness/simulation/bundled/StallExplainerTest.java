@@ -45,8 +45,8 @@ class StallExplainerTest {
                 sent(8, "n2", "n1", new RaftMessage.AppendResponse(3, false, 0, 0, 1, 8)),
                 sent(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8))))
         .containsExactly(
-            "7 n1 last sends n2 a heartbeat to follow entry 45 of term 3, with commit index 45",
-            "8 n2 last sends n1 a rejection that asks for entries from 1 on");
+            "7 n1 last sent n2 a heartbeat after entry 45 of term 3, with commit index 45",
+            "8 n2 last sent n1 a rejection that asks for entries from 1 on");
   }
 
   @Test
@@ -61,7 +61,7 @@ class StallExplainerTest {
                 sent(8, "n2", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
                 sent(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 46, 0, 0, 8))))
         .hasSize(2)
-        .endsWith("8 n2 last sends n1 an acknowledgment of all entries up to 45");
+        .endsWith("8 n2 last sent n1 an acknowledgment of all entries up to 45");
   }
 
   @Test
@@ -78,9 +78,9 @@ class StallExplainerTest {
                 sent(150, "n1", "n2", asks),
                 sent(151, "n2", "n1", new RaftMessage.VoteResponse(3, false, true))))
         .containsExactly(
-            "100 n1 last sends n2 and n3 a request for a pre-vote in term 4, with a log that ends with entry 12 of term 3",
-            "100 n2 last sends n1 no as its pre-vote for term 3",
-            "100 in the log of n1 and n3 the members are n1, n2, n3, as of entry 12",
-            "100 in the log of n2 the members are n1, n2 without a vote, n3, as of entry 9");
+            "100 n1 last sent n2 and n3 a pre-vote request for term 4 (its log ended at entry 12 of term 3)",
+            "100 n2 last sent n1 a rejected pre-vote for term 3",
+            "100 according to the log of n1 and n3, the members were n1, n2, n3, as of entry 12",
+            "100 according to the log of n2, the members were n1, n2 without a vote, n3, as of entry 9");
   }
 }
