@@ -16,6 +16,9 @@ final class Revisions {
   /** Denotes a revision that the system did not report. */
   static final long UNKNOWN = 0;
 
+  /** Denotes that the writes of one transaction have different revisions. */
+  private static final long CONFLICTING = -1;
+
   private final Transactions transactions;
   private final VersionTable versions;
   private final long[] revisionByVersion;
@@ -48,7 +51,7 @@ final class Revisions {
     if (hasRevisions) {
       revisions.collectReportedRevisions(anomalies);
       for (int t = 0; t < transactions.count() && revisions.oneRevisionPerTransaction; t++) {
-        revisions.oneRevisionPerTransaction = revisions.ofTransaction(t) >= UNKNOWN;
+        revisions.oneRevisionPerTransaction = revisions.ofTransaction(t) != CONFLICTING;
       }
       for (int t = 0; t < transactions.count() && revisions.oneRevisionPerTransaction; t++) {
         revisions.assignToWrites(t, revisions.ofTransaction(t));
@@ -143,7 +146,7 @@ final class Revisions {
 
   /**
    * Returns the common revision of the final writes of {@code t}: {@code UNKNOWN} if none is known,
-   * or a negative value if they differ.
+   * or {@code CONFLICTING} if they differ.
    */
   private long ofTransaction(int t) {
     long common = UNKNOWN;
@@ -151,7 +154,7 @@ final class Revisions {
       if (writesUniqueFinalVersion(op)) {
         long revision = revisionByVersion[transactions.value(op)];
         if (revision != UNKNOWN && common != UNKNOWN && revision != common) {
-          return UNKNOWN - 1;
+          return CONFLICTING;
         }
         common = revision == UNKNOWN ? common : revision;
       }

@@ -13,26 +13,28 @@ public enum Workload {
   /** Read-write registers: a write replaces a value, and a read returns one value. */
   WR("wr", "w");
 
-  private final String word;
-  private final String write;
+  private final String optionValue;
+  private final String writeFunction;
 
-  Workload(String word, String write) {
-    this.word = word;
-    this.write = write;
+  Workload(String optionValue, String writeFunction) {
+    this.optionValue = optionValue;
+    this.writeFunction = writeFunction;
   }
 
-  /** Returns the name by which users choose it. */
+  /** Returns the workload's name on the command line, as in Elle: {@code append} or {@code wr}. */
   public String word() {
-    return word;
+    return optionValue;
   }
 
   /** Returns the name of the write micro-operation, {@code append} or {@code w}. */
   public String write() {
-    return write;
+    return writeFunction;
   }
 
-  /** Returns the workload called {@code word}. */
+  /** Returns the workload whose {@link #word} is {@code word}, if there is one. */
   public static Optional<Workload> named(String word) {
-    return Arrays.stream(values()).filter(workload -> workload.word.equals(word)).findFirst();
+    return Arrays.stream(values())
+        .filter(workload -> workload.optionValue.equals(word))
+        .findFirst();
   }
 }

@@ -96,38 +96,47 @@ public final class CampaignReports {
   private static TestCase testCase(CampaignDirectory.StoredCampaign stored, CampaignCell cell) {
     Campaign campaign = stored.campaign();
     RunOutcome outcome = cell.outcome();
-    boolean accepted = campaign.accepts(cell);
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", cell.seed()));
     StringBuilder text = new StringBuilder("seed ").append(cell.seed()).append('\n');
-    if (outcome != null && outcome.reproduceCommand() != null) {
+    String className = "faultline." + campaign.name() + "." + cell.system();
+    String name = cell.configuration() + " run " + cell.repetition();
+    if (outcome == null) {
+      String reason = CampaignText.notStartedReason(campaign);
+      return new TestCase(
+          className,
+          name,
+          campaign.started(),
+          0,
+          Result.SKIPPED,
+          "",
+          reason,
+          text.toString(),
+          properties);
+    }
+    if (outcome.reproduceCommand() != null) {
       properties.put("again", outcome.reproduceCommand());
       text.append("reproduce ").append(outcome.reproduceCommand()).append('\n');
     }
-    if (outcome != null && outcome.directory() != null) {
+    if (outcome.directory() != null) {
       String directory =
           ShellCommand.portablePath(stored.directory().path().resolve(outcome.directory()));
       properties.put("directory", directory);
       text.append("directory ").append(directory).append('\n');
     }
-    if (outcome != null && outcome.evidence() != null) {
+    if (outcome.evidence() != null) {
       properties.putAll(PropertyText.forJunit(outcome.evidence().properties()));
     }
-    if (outcome != null) {
-      text.append('\n')
-          .append(outcome.terminalOutput() == null ? outcome.headline() : outcome.terminalOutput());
-    }
+    text.append('\n')
+        .append(outcome.terminalOutput() == null ? outcome.headline() : outcome.terminalOutput());
+    boolean accepted = campaign.accepts(cell);
     return new TestCase(
-        "faultline." + campaign.name() + "." + cell.system(),
-        cell.configuration() + " run " + cell.repetition(),
-        outcome == null ? campaign.started() : outcome.started(),
-        outcome == null ? 0 : outcome.durationNanos(),
-        outcome == null || accepted
-            ? Result.SKIPPED
-            : Result.of(outcome.verdict(), outcome.exitCode()),
-        outcome == null ? "" : outcome.verdict(),
-        outcome == null
-            ? CampaignText.notStartedReason(campaign)
-            : accepted ? CampaignText.accepted(campaign, cell) : outcome.headline(),
+        className,
+        name,
+        outcome.started(),
+        outcome.durationNanos(),
+        accepted ? Result.SKIPPED : Result.of(outcome.verdict(), outcome.exitCode()),
+        outcome.verdict(),
+        accepted ? CampaignText.accepted(campaign, cell) : outcome.headline(),
         text.toString(),
         properties);
   }

@@ -27,7 +27,9 @@ public sealed interface ComparedRun {
   /**
    * A run that was executed and checked.
    *
-   * @param figures the durations and counts measured in the simulator, if the run was simulated
+   * @param metrics what the nodes reported about themselves
+   * @param simulatorMetrics the durations and counts that the simulator measured; empty for a real
+   *     run
    */
   record Checked(
       String system,
@@ -38,7 +40,7 @@ public sealed interface ComparedRun {
       RunStatistics statistics,
       ServerMetrics metrics,
       Map<String, String> settings,
-      Map<RunMetric, Double> figures)
+      Map<RunMetric, Double> simulatorMetrics)
       implements ComparedRun {}
 
   /** A run that could not be started. */

@@ -148,7 +148,11 @@ public record Slowdown(
     for (String system : systems) {
       for (RunMetric metric : RunMetric.values()) {
         List<Double> ratios =
-            ratios(runs, system, baseline, run -> run.figures().getOrDefault(metric, Double.NaN));
+            ratios(
+                runs,
+                system,
+                baseline,
+                run -> run.simulatorMetrics().getOrDefault(metric, Double.NaN));
         if (!system.equals(baseline) && !ratios.isEmpty()) {
           samples.add(new RatioSample(system, baseline, metric.toString(), ratios));
         }

@@ -96,7 +96,7 @@ class ComparedSpeedTest {
         judged.statistics(),
         judged.metrics(),
         judged.settings(),
-        judged.figures());
+        judged.simulatorMetrics());
   }
 
   @Test

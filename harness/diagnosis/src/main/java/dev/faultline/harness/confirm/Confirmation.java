@@ -233,7 +233,7 @@ public final class Confirmation {
     }
 
     @Override
-    public int remainingRuns() {
+    public int minRemainingRuns() {
       return rates.isRefuted()
           ? 0
           : Math.max(0, Math.min(maxRuns, rates.requiredPasses()) - newBuild.finishedRuns);

@@ -100,7 +100,7 @@ final class Branches implements Variation {
   }
 
   /** Returns the least number of further runs that this variation needs. */
-  int remainingRuns() {
+  int minRemainingRuns() {
     boolean isUnanimous = tally.failed() == 0 || tally.failed() == tally.runs();
     return (isUnanimous ? UNANIMOUS_RUNS : MAX_RUNS) - tally.runs() - lostRuns;
   }

@@ -117,7 +117,7 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   }
 
   @Override
-  public int remainingRuns() {
+  public int minRemainingRuns() {
     return 2 * ENOUGH_FAILURES;
   }
 

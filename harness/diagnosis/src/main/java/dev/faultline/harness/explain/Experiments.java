@@ -120,8 +120,8 @@ final class Experiments implements Experiment<Branches> {
   }
 
   @Override
-  public int remainingRuns() {
-    return variations.stream().mapToInt(Branches::remainingRuns).sum();
+  public int minRemainingRuns() {
+    return variations.stream().mapToInt(Branches::minRemainingRuns).sum();
   }
 
   @Override
@@ -140,7 +140,7 @@ final class Experiments implements Experiment<Branches> {
 
   private Optional<Branches> nextAfter(List<Branches> planned) {
     return Stream.concat(suspects.stream().map(SuspectedFault::without), branches.values().stream())
-        .filter(each -> each.remainingRuns() > Collections.frequency(planned, each))
+        .filter(each -> each.minRemainingRuns() > Collections.frequency(planned, each))
         .min(
             Comparator.comparingInt(
                 each -> weightedRunCount(each, Collections.frequency(planned, each))));

@@ -22,10 +22,10 @@ public interface Experiment<V extends Variation> {
   }
 
   /**
-   * Returns the least number of further runs, as far as it is known. Workers start if there are
-   * enough.
+   * Returns a lower bound on the number of runs that are still needed. The runner starts worker
+   * processes only if that many runs justify their startup time.
    */
-  default int remainingRuns() {
+  default int minRemainingRuns() {
     return 0;
   }
 

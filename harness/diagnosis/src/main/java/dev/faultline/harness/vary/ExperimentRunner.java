@@ -128,7 +128,7 @@ public final class ExperimentRunner {
       if (experiment.forecast(1).isEmpty()) {
         return;
       }
-      workers.expect(Math.max(workers.finishedRuns(), experiment.remainingRuns()));
+      workers.expect(Math.max(workers.finishedRuns(), experiment.minRemainingRuns()));
       if (parallelism() > 1) {
         Multiset<V> numbers = HashMultiset.create(recordedRuns);
         // Twice as many, so that one slow run does not leave the other workers idle.

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * What a series hands from one night to the next, in the directory {@code series-state}.
+ * The state that a nightly hunt or campaign keeps between nights: its findings and the progress of
+ * its search. It is stored in the directory {@code series-state}.
  *
  * <p>The state before the last night is kept too. A night that is repeated or resumed starts from
  * that one again, and so has the same runs and the same new findings.
@@ -58,16 +59,16 @@ public final class SeriesState {
   /**
    * Reads the state of the series {@code name} from the results in {@code out}.
    *
-   * @param night is the same if a night is repeated
-   * @param notes is told if the state is damaged, and therefore ignored
+   * @param night identifies this night; a repeated night has the same value
+   * @param notes receives a warning if the stored state is damaged and therefore ignored
    */
   public SeriesState(Path out, String name, String night, Consumer<String> notes) {
     this.name = name;
     this.night = night;
     this.start =
-        read(file(out, ""), notes)
+        read(currentFile(out), notes)
             .flatMap(last ->
-                last.night.equals(night) ? read(file(out, ".previous"), notes) : Optional.of(last));
+                last.night.equals(night) ? read(previousFile(out), notes) : Optional.of(last));
   }
 
   private static Optional<Stored> read(Path file, Consumer<String> notes) {
@@ -81,9 +82,18 @@ public final class SeriesState {
     }
   }
 
+  /** Returns the file with the state after the latest night. */
+  private Path currentFile(Path out) {
+    return file(out, ".json");
+  }
+
+  /** Returns the file with the state before the latest night. */
+  private Path previousFile(Path out) {
+    return file(out, ".previous.json");
+  }
+
   private Path file(Path out, String suffix) {
-    return out.resolve(DIRECTORY)
-        .resolve(URLEncoder.encode(name, StandardCharsets.UTF_8) + suffix + ".json");
+    return out.resolve(DIRECTORY).resolve(URLEncoder.encode(name, StandardCharsets.UTF_8) + suffix);
   }
 
   public Optional<Ledger> ledger() {
@@ -104,11 +114,11 @@ public final class SeriesState {
       throws IOException {
     Path directory = Files.createDirectories(out.resolve(DIRECTORY));
     if (start.isPresent()) {
-      JsonFiles.write(file(out, ".previous"), start.get());
+      JsonFiles.write(previousFile(out), start.get());
     } else {
-      Files.deleteIfExists(file(out, ".previous"));
+      Files.deleteIfExists(previousFile(out));
     }
-    JsonFiles.write(file(out, ""), new Stored(VERSION, night, ledger, searches, executed));
+    JsonFiles.write(currentFile(out), new Stored(VERSION, night, ledger, searches, executed));
     for (Path old :
         MoreFiles.listFiles(directory).stream()
             .filter(file -> HUNT_FILE.matcher(String.valueOf(file.getFileName())).matches())

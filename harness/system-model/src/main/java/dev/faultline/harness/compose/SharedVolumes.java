@@ -10,11 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Determines which containers use each volume or host path, and on whose disk it is in a
- * simulation.
+ * Analyzes how the services of a Compose project share volumes and bind mounts.
+ *
+ * <p>In a simulation, each service has its own disk. A volume can be part of that disk, and so
+ * suffer disk faults and power losses, only if no other service writes to it at the same time.
  */
 public record SharedVolumes(Map<String, Service> services) {
-  /** Returns whether the files of {@code mount} must also appear in another mount. */
+  /**
+   * Returns whether another mount overlaps {@code mount} and must see its changes. Host paths that
+   * all services mount read-only never change.
+   */
   public boolean isShared(ServiceMount mount) {
     return overlapping(mount).count() > 1
         && !(mount.isHostData() && overlapping(mount).allMatch(ServiceMount::readOnly));
@@ -29,19 +34,20 @@ public record SharedVolumes(Map<String, Service> services) {
   }
 
   /**
-   * Returns a name for the copy of {@link #rootOf}, which no volume can have. It does not depend on
-   * where the project is.
+   * Returns the name of the volume that holds the copy of {@link #rootOf}. The prefix "@" is not
+   * allowed in the names of real volumes. The name is an index instead of a path, so that moving
+   * the project does not change a run.
    */
   public String copyName(ServiceMount bind) {
     return "@" + allMounts().map(ServiceMount::source).toList().indexOf(rootOf(bind).toString());
   }
 
   /**
-   * Returns whether {@code mount} puts its files on the disk of {@code service}. Of nested binds,
-   * the outermost does.
+   * Returns whether {@code mount} is part of the disk of {@code service}, which must be its only
+   * writer. If the service has nested bind mounts, only the outermost one counts.
    */
   public boolean hasDiskFaults(ServiceMount mount, Service service) {
-    return lastWriters(mount).equals(List.of(service.name()))
+    return concurrentWriters(mount).equals(List.of(service.name()))
         && (!mount.isHostData()
             || writableMounts(mount, service)
                 .min(Comparator.comparingInt(other -> other.source().length()))
@@ -53,7 +59,7 @@ public record SharedVolumes(Map<String, Service> services) {
    * of them starts. A power loss can undo the volume's unsynced writes only if there is exactly
    * one.
    */
-  public List<String> lastWriters(ServiceMount volume) {
+  public List<String> concurrentWriters(ServiceMount volume) {
     List<Service> writers =
         services.values().stream()
             .filter(service -> writableMounts(volume, service).findAny().isPresent())

@@ -167,7 +167,7 @@ public final class SimulationLimits {
     if (!mount.options().subpath().isEmpty()) {
       throw refusal(service, "volumes", "'subpath'", "Mount a whole volume");
     }
-    List<String> writers = new SharedVolumes(project.services()).lastWriters(mount);
+    List<String> writers = new SharedVolumes(project.services()).concurrentWriters(mount);
     if (!mount.readOnly() && writers.size() > 1) {
       volumesWithSeveralWriters.add(
           mount.isHostData()

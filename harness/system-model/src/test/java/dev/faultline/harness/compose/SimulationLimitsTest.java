@@ -116,7 +116,7 @@ class SimulationLimitsTest {
     assertThat(SimulationLimits.check(project)).isEmpty();
     assertThat(
             new SharedVolumes(project.services())
-                .lastWriters(project.service("db").mounts().getFirst()))
+                .concurrentWriters(project.service("db").mounts().getFirst()))
         .containsExactly("db");
   }
 

@@ -29,11 +29,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An observer between one incarnation of a node and its machine. Everything that the node recovers
- * from disk, receives, does and sends passes through it before it affects other nodes. From that
- * stream, a protocol-specific subclass models the node, throws an {@link
- * InvariantViolationException} if an invariant is violated, counts coverage points and emits trace
- * events. It returns nothing to the node, so observing does not change the node's behaviour.
+ * Checks the protocol invariants of one <em>incarnation</em> of a node: its life from a start to
+ * the next crash.
+ *
+ * <p>The observer sits between the node and its simulated machine, and sees what the node recovers
+ * from disk, receives, does and sends before any other node does. A subclass for each protocol
+ * models the node from these calls, throws an {@link InvariantViolationException} if an invariant
+ * is violated, counts coverage points and emits trace events. Observing does not change the node's
+ * behaviour.
  */
 abstract class IncarnationObserver implements HostedNode.Host {
 
@@ -65,8 +68,9 @@ abstract class IncarnationObserver implements HostedNode.Host {
     }
   }
 
+  /** Creates a trace event, given the current time and the name of the observed node. */
   interface EventFactory {
-    NodeEvent make(long nanos, String node);
+    NodeEvent create(long nanos, String node);
   }
 
   final SimulatedMachine machine;
@@ -126,7 +130,7 @@ abstract class IncarnationObserver implements HostedNode.Host {
 
   /** Emits a trace event. The event is created only if the run is being traced. */
   final void emit(EventFactory event) {
-    machine.report(() -> event.make(machine.trueTimeNanos(), node));
+    machine.report(() -> event.create(machine.trueTimeNanos(), node));
   }
 
   @Override
@@ -134,14 +138,15 @@ abstract class IncarnationObserver implements HostedNode.Host {
     return machine.joins();
   }
 
+  /** Records that the node has called fsync on a file. */
   final void onFileSync() {
     hasPendingFileSync = true;
     counters.recordSync();
   }
 
   /**
-   * Runs {@code task} when the disk has finished. A write counts as durable only if the node has
-   * actually synced a file.
+   * Runs {@code task} when the pending disk operations complete. The model treats the writes as
+   * durable only if the node has synced a file, so that a missing fsync violates an invariant.
    */
   @Override
   public final void whenDurable(Runnable task) {

@@ -53,19 +53,23 @@ public abstract class ProgramDisk implements CallSites.Disk {
   private DiskState faults = DiskState.HEALTHY;
   private int writesSinceSync;
   private boolean hasReturnedError;
+
+  /** Whether the workload has not begun yet. */
   private boolean isStarting = true;
+
   private @Nullable DiskTracer tracer;
   private Consumer<List<DiskLoss>> lossListener = losses -> {};
   private Consumer<String> limitListener = limit -> {};
 
-  /** What the next power loss leaves; null for a random state. */
+  /** The crash state that the next power loss must produce; null for a random one. */
   private @Nullable CrashState nextState;
 
   private Optional<BrokenSync> brokenSync = Optional.empty();
 
-  /** Broken syncs that take effect after the next call on a file, and those that are due. */
+  /** Syncs that {@code --break-sync} has postponed until after the next call on a file. */
   private CrashModel.Sync postponedSync = CrashModel.Sync.NONE;
 
+  /** Postponed syncs whose next call has begun. They complete before the call after it. */
   private CrashModel.Sync dueSync = CrashModel.Sync.NONE;
 
   /**
@@ -161,7 +165,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
     }
   }
 
-  /** Notes the process that makes the next call, until the workload begins. */
+  /** Attributes the following changes to {@code process}, for {@link #endSetUpStep}. */
   public final void setCaller(Object process) {
     if (isStarting && rules.losesFirstStart()) {
       model.setWriter(process);
@@ -169,9 +173,9 @@ public abstract class ProgramDisk implements CallSites.Disk {
   }
 
   /**
-   * Makes the changes of a process durable if it has only set up the node: before the workload, it
-   * has exited or started another program. So do initdb, and a script that writes a configuration
-   * file. On a real machine, such steps are over long before a power loss.
+   * Makes the changes of {@code process} durable if it exits or calls exec before the workload
+   * begins. Such a process is a setup step, like initdb or a script that writes a configuration
+   * file. On a real machine, its changes would reach the disk long before a power loss.
    */
   public final void endSetUpStep(Object process) {
     try {
@@ -245,7 +249,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
     }
   }
 
-  /** Asks the model for the {@link #exposure}. */
+  /** Reads the {@link #exposure} from the crash model. */
   protected Map<CrashState, Long> readExposure() throws IOException {
     return model.exposure();
   }
@@ -255,7 +259,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
     nextState = state;
   }
 
-  // Mutations.
+  // Syncs that --break-sync skips or postpones.
 
   /** Returns whether the sync of {@code file} that {@code stack} makes is to be broken. */
   public final boolean breaksSync(Path file, List<StackFrame> stack) {
@@ -264,7 +268,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
             .matches(brokenSync.get().site());
   }
 
-  /** Takes the place of a sync that {@link #breaksSync}. The call must return at once. */
+  /** Skips or postpones a sync for which {@link #breaksSync} holds. The caller must not block. */
   public final void breakSync(Path link, boolean isDataOnly) throws IOException {
     if (brokenSync.orElseThrow().isPostponed() && tracksWrites) {
       postponedSync =
@@ -273,7 +277,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
     }
   }
 
-  /** Must precede each call on a file. Completes the syncs that were postponed past the last. */
+  /** Must precede each call on a file. Completes the postponed syncs that are due. */
   public void onFileCall() throws IOException {
     if (brokenSync.isPresent()) {
       model.complete(dueSync);
@@ -314,8 +318,8 @@ public abstract class ProgramDisk implements CallSites.Disk {
   // Syncs.
 
   /**
-   * Returns what an fsync(2) or fdatasync(2) covers. {@code link} is the descriptor's entry in
-   * {@code /proc}.
+   * Begins an fsync(2) or fdatasync(2), and returns the changes that it covers, for {@link
+   * #finishSync}. {@code link} is the descriptor's entry in {@code /proc}.
    */
   public final CrashModel.Sync syncOfFile(Path link, boolean isDataOnly) throws IOException {
     return tracksWrites
@@ -365,7 +369,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
         .toList();
   }
 
-  /** Returns what an msync(2) with MS_SYNC covers. */
+  /** Begins an msync(2) with MS_SYNC, and returns the changes that it covers. */
   public final CrashModel.Sync syncOfMappings(List<SharedMapping> mappings) throws IOException {
     CrashModel.Sync sync = CrashModel.Sync.NONE;
     for (SharedMapping each : mappings) {
