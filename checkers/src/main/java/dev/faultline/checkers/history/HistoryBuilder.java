@@ -1,5 +1,6 @@
 package dev.faultline.checkers.history;
 
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.history.ErrorsAndMeta.Interner;
 import dev.faultline.checkers.history.EventChunk.Kind;
 import dev.faultline.checkers.json.Json;
@@ -40,7 +41,7 @@ public final class HistoryBuilder {
    * Indexes into {@code kinds}, by event type and then by {@code function number << 32 | node
    * number}.
    */
-  private final Map<EventType, LongTable> kindNumbers = new EnumMap<>(EventType.class);
+  private final Map<EventType, LongIntHashMap> kindNumbers = new EnumMap<>(EventType.class);
 
   private final List<Kind> kinds = new ArrayList<>();
   private @Nullable Origin origin;
@@ -193,9 +194,10 @@ public final class HistoryBuilder {
   private int kind(Event event) {
     int function = functions.intern(event.f());
     long key = (long) function << Integer.SIZE | nodes.intern(event.node());
-    LongTable ofType = kindNumbers.computeIfAbsent(event.type(), unused -> new LongTable());
-    int kind = ofType.get(key);
-    if (kind == LongTable.NONE) {
+    LongIntHashMap ofType =
+        kindNumbers.computeIfAbsent(event.type(), unused -> new LongIntHashMap());
+    int kind = ofType.getOrDefault(key, -1);
+    if (kind < 0) {
       kind = kinds.size();
       ofType.put(key, kind);
       kinds.add(new Kind(function, event.f(), event.node(), event.type()));

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.LongTable;
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.StateSpace;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class ModelSpace<S> implements StateSpace {
   /**
    * The next state's number, keyed by state number (high 32 bits) and call number (low 32 bits).
    */
-  private final LongTable transitions = new LongTable();
+  private final LongIntHashMap transitions = new LongIntHashMap();
 
   ModelSpace(Model<S> model) {
     this.model = model;
@@ -91,9 +91,9 @@ final class ModelSpace<S> implements StateSpace {
   @Override
   public int step(int state, int call) {
     long key = (long) state << Integer.SIZE | call;
-    int cached = transitions.get(key);
-    if (cached != LongTable.NONE) {
-      return cached;
+    int slot = transitions.indexOf(key);
+    if (transitions.indexExists(slot)) {
+      return transitions.indexGet(slot);
     }
     Call decoded = calls.get(call);
     S next = stepModel(states.get(state), decoded);
@@ -154,7 +154,8 @@ final class ModelSpace<S> implements StateSpace {
 
   @Override
   public long memoryBytes() {
-    return transitions.sizeBytes() + states.size() * STATE_BYTES;
+    return (long) transitions.keys.length * (Long.BYTES + Integer.BYTES)
+        + states.size() * STATE_BYTES;
   }
 
   private int internState(S state) {

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,7 +31,7 @@ final class AmbiguousReads {
   record Sources(List<Integer> installed, List<Integer> dirty) {}
 
   private final Transactions transactions;
-  private final List<IntList> writesByKey;
+  private final List<IntArrayList> writesByKey;
   private final BitSet overwrittenByOwnTransaction = new BitSet();
   private final Map<Result, Sources> sources = new HashMap<>();
 
@@ -43,12 +43,15 @@ final class AmbiguousReads {
 
   AmbiguousReads(Transactions transactions) {
     this.transactions = transactions;
-    writesByKey = Stream.generate(IntList::new).limit(transactions.versions.keyCount()).toList();
+    writesByKey =
+        Stream.generate(IntArrayList::new).limit(transactions.versions.keyCount()).toList();
     previousWrite = new int[transactions.operationCount()];
     for (int op = 0; op < previousWrite.length; op++) {
-      IntList writes = writesByKey.get(transactions.key(op));
+      IntArrayList writes = writesByKey.get(transactions.key(op));
       previousWrite[op] =
-          !writes.isEmpty() && isSameTransaction(writes.last(), op) ? writes.last() : -1;
+          !writes.isEmpty() && isSameTransaction(writes.get(writes.size() - 1), op)
+              ? writes.get(writes.size() - 1)
+              : -1;
       if (transactions.isWrite(op)) {
         if (previousWrite[op] >= 0) {
           overwrittenByOwnTransaction.set(previousWrite[op]);

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.AmbiguousRead;
 import dev.faultline.checkers.transactions.search.CommittedHistory;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class CommittedTransactions {
         addTransactionAndWrites(t);
       }
     }
-    IntList ambiguous = new IntList();
+    IntArrayList ambiguous = new IntArrayList();
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isAmbiguousRead(op)) {
         if (transactions.ambiguousReads().ownSource(op) < 0) {
@@ -123,7 +123,7 @@ final class CommittedTransactions {
       }
     }
     for (int key = 0; isListWorkload && key < versions.keyCount(); key++) {
-      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
+      IntArrayList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
       for (int i = 0; i < trunk.size(); i++) {
         if (versions.isCommitted(trunk.get(i))) {
           observed.set(transactions.writer(trunk.get(i)));

@@ -1,9 +1,9 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -66,7 +66,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   /** Adds all data dependencies (ww, wr and rw) to {@code graph}. */
   void addTo(DependencyGraph.Builder graph) {
     // The readers of each version that has several direct successors.
-    Map<Integer, IntList> readersByVersion = new LinkedHashMap<>();
+    Map<Integer, IntArrayList> readersByVersion = new LinkedHashMap<>();
     for (int op = 0; order != null && op < transactions.operationCount(); op++) {
       int t = transactions.transactionOf(op);
       int[] next = next(op);
@@ -79,7 +79,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
                 transactions.isOmittedByScan(op)
                     ? transactions.value(op)
                     : transactions.versionRead(op),
-                unused -> new IntList())
+                unused -> new IntArrayList())
             .add(t);
       } else {
         for (int after : next) {
@@ -114,7 +114,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * Returns the first versions after {@code write} whose transactions are known to have committed.
    */
   private int[] nextCommitted(int write) {
-    IntList successors = new IntList();
+    IntArrayList successors = new IntArrayList();
     Set<Integer> visited = new HashSet<>();
     Deque<Integer> queue = new ArrayDeque<>();
     IntStream.of(next(write)).forEach(queue::add);
@@ -246,13 +246,14 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * has no outgoing edge, because it may take effect later or never.
    */
   void addProcessesTo(DependencyGraph.Builder graph) {
-    Map<Integer, IntList> committed = new HashMap<>();
+    Map<Integer, IntArrayList> committed = new HashMap<>();
     for (int t = 0; t < transactions.count(); t++) {
       Transaction transaction = transactions.get(t);
       if (transaction.isFailed()) {
         continue;
       }
-      IntList earlier = committed.computeIfAbsent(transaction.process(), unused -> new IntList());
+      IntArrayList earlier =
+          committed.computeIfAbsent(transaction.process(), unused -> new IntArrayList());
       int last = earlier.size() - 1;
       // Transactions that never completed are listed last, so skip those that completed after this
       // one was invoked.

@@ -1,9 +1,9 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.transactions.InitialState.Source;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -133,7 +133,8 @@ final class InitialStateResolver {
   }
 
   private boolean occursTwiceInItsList(int element) {
-    IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(versions.keyOf(element)));
+    IntArrayList trunk =
+        transactions.lists.get(transactions.lists.trunkIndex(versions.keyOf(element)));
     return IntStream.of(trunk.toArray()).filter(each -> each == element).count() > 1;
   }
 
@@ -167,7 +168,7 @@ final class InitialStateResolver {
         read -> shortest.merge(transactions.key(read), transactions.length(read), Math::min));
     Set<Integer> preloaded = new HashSet<>();
     shortest.forEach((key, length) -> {
-      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
+      IntArrayList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
       for (int i = 0; i < length && versions.isGarbage(trunk.get(i)); i++) {
         preloaded.add(trunk.get(i));
       }

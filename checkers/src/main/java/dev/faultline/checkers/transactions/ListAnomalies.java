@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -89,7 +89,7 @@ final class ListAnomalies {
    * none.
    */
   private int firstRepeated(int list) {
-    IntList elements = transactions.lists.get(list);
+    IntArrayList elements = transactions.lists.get(list);
     Set<Integer> seen = new HashSet<>();
     int position = 0;
     while (position < elements.size() && seen.add(elements.get(position))) {

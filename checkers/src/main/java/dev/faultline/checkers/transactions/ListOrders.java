@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ListOrders implements VersionOrder {
   private final int[] longest;
 
   private final int[][] orders;
-  private final List<IntList> unobserved;
+  private final List<IntArrayList> unobserved;
 
   /** For each version, the installed versions that directly follow it. */
   private final int[][] next;
@@ -46,7 +46,7 @@ final class ListOrders implements VersionOrder {
     BitSet seen = new BitSet();
     orders = new int[versions.keyCount()][];
     Arrays.setAll(orders, key -> takeUnseenVersions(transactions.lists.get(longest[key]), seen));
-    unobserved = Stream.generate(IntList::new).limit(versions.keyCount()).toList();
+    unobserved = Stream.generate(IntArrayList::new).limit(versions.keyCount()).toList();
     next = new int[versions.versionCount()][];
     for (int version = 0; version < next.length; version++) {
       next[version] = NO_VERSIONS;
@@ -70,7 +70,7 @@ final class ListOrders implements VersionOrder {
     return found;
   }
 
-  private static int[] takeUnseenVersions(IntList list, BitSet seen) {
+  private static int[] takeUnseenVersions(IntArrayList list, BitSet seen) {
     return IntStream.of(list.toArray())
         .filter(version -> !seen.get(version))
         .peek(seen::set)

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,10 +19,10 @@ final class ListStore {
   private final VersionTable versions;
 
   /** The versions in each trunk and each divergent list. */
-  private final List<IntList> lists = new ArrayList<>();
+  private final List<IntArrayList> lists = new ArrayList<>();
 
   /** For each key, the index of its trunk. */
-  private final IntList trunks = new IntList();
+  private final IntArrayList trunks = new IntArrayList();
 
   ListStore(VersionTable versions) {
     this.versions = versions;
@@ -33,13 +33,13 @@ final class ListStore {
    * prefix.
    */
   int add(int key, List<Json> elements) {
-    IntList trunk = get(trunkIndex(key));
+    IntArrayList trunk = get(trunkIndex(key));
     for (int i = 0; i < elements.size(); i++) {
       long code = versions.values.encode(elements.get(i));
       if (i == trunk.size()) {
         trunk.add(versions.version(key, code));
       } else if (versions.code(trunk.get(i)) != code) {
-        IntList divergent = new IntList();
+        IntArrayList divergent = new IntArrayList();
         elements.forEach(
             each -> divergent.add(versions.version(key, versions.values.encode(each))));
         lists.add(divergent);
@@ -51,12 +51,12 @@ final class ListStore {
 
   /** Does the same for a list of versions. */
   int add(int key, int[] elements) {
-    IntList trunk = get(trunkIndex(key));
+    IntArrayList trunk = get(trunkIndex(key));
     int list = trunkIndex(key);
     if (IntStream.range(0, Math.min(trunk.size(), elements.length))
         .anyMatch(i -> trunk.get(i) != elements[i])) {
       list = lists.size();
-      lists.add(new IntList());
+      lists.add(new IntArrayList());
     }
     IntStream.of(elements).skip(get(list).size()).forEach(get(list)::add);
     return list;
@@ -65,12 +65,12 @@ final class ListStore {
   int trunkIndex(int key) {
     while (trunks.size() <= key) {
       trunks.add(lists.size());
-      lists.add(new IntList());
+      lists.add(new IntArrayList());
     }
     return trunks.get(key);
   }
 
-  IntList get(int listIndex) {
+  IntArrayList get(int listIndex) {
     return lists.get(listIndex);
   }
 
@@ -79,6 +79,6 @@ final class ListStore {
   }
 
   long sizeBytes() {
-    return lists.stream().mapToLong(IntList::sizeBytes).sum();
+    return lists.stream().mapToLong(list -> (long) Integer.BYTES * list.buffer.length).sum();
   }
 }

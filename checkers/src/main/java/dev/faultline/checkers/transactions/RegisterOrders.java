@@ -1,11 +1,11 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
 import dev.faultline.checkers.transactions.VersionGraph.Edge;
 import dev.faultline.checkers.transactions.graph.Deadline.OutOfTimeException;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,8 +79,8 @@ final class RegisterOrders implements VersionOrder {
     if (!knownOrder.hasEdgesFrom(version)) {
       return NO_VERSIONS;
     }
-    IntList installed = new IntList();
-    IntList queue = new IntList();
+    IntArrayList installed = new IntArrayList();
+    IntArrayList queue = new IntArrayList();
     queue.add(version);
     for (int head = 0; head < queue.size(); head++) {
       for (Edge step : knownOrder.edgesFrom(queue.get(head))) {

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Level;
 import dev.faultline.checkers.transactions.search.Level.Reads;
 import dev.faultline.checkers.transactions.search.Scans;
@@ -37,7 +37,7 @@ final class Replay {
   private final int[] sessionPredecessor;
 
   /** The writes to each key, in order. */
-  private final List<IntList> logs;
+  private final List<IntArrayList> logs;
 
   /** For each write, the length of its key's log after it. For each read, the length it saw. */
   private final int[] logLength;
@@ -46,7 +46,7 @@ final class Replay {
   private final int[] visibleTo;
 
   /** The transactions found so far to be visible to the read that is being checked. */
-  private final IntList visible = new IntList();
+  private final IntArrayList visible = new IntArrayList();
 
   private Replay(
       Transactions transactions, Scans scans, Level level, Schedule schedule, Deadline deadline) {
@@ -59,7 +59,7 @@ final class Replay {
     sessionPredecessor = arrayOfNone(transactions.count());
     visibleTo = arrayOfNone(transactions.count());
     logLength = arrayOfNone(transactions.operationCount());
-    logs = Stream.generate(IntList::new).limit(transactions.versions.keyCount()).toList();
+    logs = Stream.generate(IntArrayList::new).limit(transactions.versions.keyCount()).toList();
   }
 
   private static int[] arrayOfNone(int length) {
@@ -99,10 +99,10 @@ final class Replay {
       position[t] = index;
       for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
         if (transactions.isWrite(op)) {
-          IntList log = logs.get(transactions.key(op));
+          IntArrayList log = logs.get(transactions.key(op));
           if (!log.isEmpty()
-              && schedulePositionOfOwner(log.last()) >= snapshot
-              && schedulePositionOfOwner(log.last()) < index) {
+              && schedulePositionOfOwner(log.get(log.size() - 1)) >= snapshot
+              && schedulePositionOfOwner(log.get(log.size() - 1)) < index) {
             return t; // The first committer wins.
           }
           log.add(op);
@@ -131,19 +131,20 @@ final class Replay {
       return NONE;
     }
     // The acknowledged transactions of each session, in order of completion.
-    Map<Integer, IntList> sessions = new HashMap<>();
+    Map<Integer, IntArrayList> sessions = new HashMap<>();
     int[] lastPosition = new int[position.length];
     for (int t = 0; t < position.length; t++) {
       if (transactions.get(t).isOk()) {
-        IntList session = sessions.computeIfAbsent(session(t), unused -> new IntList());
+        IntArrayList session = sessions.computeIfAbsent(session(t), unused -> new IntArrayList());
         lastPosition[t] =
-            Math.max(position[t], session.isEmpty() ? 0 : lastPosition[session.last()]);
+            Math.max(
+                position[t], session.isEmpty() ? 0 : lastPosition[session.get(session.size() - 1)]);
         session.add(t);
       }
     }
     for (int index = 0; index < schedule.size(); index++) {
       int t = schedule.transaction(index);
-      IntList session = sessions.get(session(t));
+      IntArrayList session = sessions.get(session(t));
       int before = session == null ? NONE : lastCompletedBefore(t, session);
       if (before != NONE && lastPosition[before] >= schedule.snapshot(index)) {
         return t;
@@ -158,7 +159,7 @@ final class Replay {
     return level.hasRealTimeOrder() ? 0 : transactions.get(t).process();
   }
 
-  private int lastCompletedBefore(int transaction, IntList session) {
+  private int lastCompletedBefore(int transaction, IntArrayList session) {
     int low = 0;
     int high = session.size();
     while (low < high) {
@@ -183,8 +184,8 @@ final class Replay {
     int[] preloadedCount = new int[logs.size()];
     int[] matching = new int[logs.size()];
     for (int key = 0; key < logs.size() && transactions.workload == Workload.APPEND; key++) {
-      IntList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
-      IntList log = logs.get(key);
+      IntArrayList trunk = transactions.lists.get(transactions.lists.trunkIndex(key));
+      IntArrayList log = logs.get(key);
       while (preloadedCount[key] < trunk.size()
           && versions.isPreloaded(trunk.get(preloadedCount[key]))) {
         preloadedCount[key]++;
@@ -262,7 +263,7 @@ final class Replay {
    * @param ownWrite the last write of {@code t} to the same key before it, if any
    */
   private boolean isAllowed(int t, int read, int ownWrite) {
-    IntList log = logs.get(transactions.key(read));
+    IntArrayList log = logs.get(transactions.key(read));
     int seen = logLength[read] == 0 ? NONE : log.get(logLength[read] - 1);
     int missed = logLength[read] == log.size() ? NONE : log.get(logLength[read]);
 
@@ -291,7 +292,7 @@ final class Replay {
    * Returns whether a writer of the key, at position {@code from} or later, is visible to a read.
    */
   private boolean seesWriter(int t, int read, int from) {
-    visible.truncate(0);
+    visible.resize(0);
     visibleTo[t] = read;
     addObserved(
         t,
@@ -318,7 +319,7 @@ final class Replay {
   /** Makes visible what {@code t} observed before the micro-operation {@code end}. */
   private void addObserved(int t, int end, int read, int minSchedulePosition) {
     for (int op = transactions.firstOperation(t); op < end; op++) {
-      IntList log = logs.get(transactions.key(op));
+      IntArrayList log = logs.get(transactions.key(op));
       int length = isReadOrScanOmission(op) ? logLength[op] : 0;
       int oldest = transactions.workload == Workload.APPEND ? 0 : Math.max(0, length - 1);
       for (int i = length - 1;

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Scans;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,20 +75,20 @@ final class Transactions {
    * The index of each transaction's first micro-operation. {@code transactionByOperation} maps each
    * micro-operation to its transaction.
    */
-  private final IntList firstOperations = new IntList();
+  private final IntArrayList firstOperations = new IntArrayList();
 
-  private final IntList transactionByOperation = new IntList();
-  private final IntList keyByOperation = new IntList();
-  private final IntList versionOrListByOperation = new IntList();
+  private final IntArrayList transactionByOperation = new IntArrayList();
+  private final IntArrayList keyByOperation = new IntArrayList();
+  private final IntArrayList versionOrListByOperation = new IntArrayList();
 
   /**
    * For each micro-operation, the number of versions that it read, or {@code WRITE} or {@code
    * UNKNOWN_READ}.
    */
-  private final IntList lengths = new IntList();
+  private final IntArrayList lengths = new IntArrayList();
 
   /** The latest micro-operation on each key, or -1. */
-  private final IntList latestByKey = new IntList();
+  private final IntArrayList latestByKey = new IntArrayList();
 
   private final BitSet operationsSharingKey = new BitSet();
 
@@ -124,7 +124,9 @@ final class Transactions {
   }
 
   void addWrite(int key, int version) {
-    for (int before = latestOperation(key); before >= firstOperations.last(); before--) {
+    for (int before = latestOperation(key);
+        before >= firstOperations.get(firstOperations.size() - 1);
+        before--) {
       if (isWrite(before) && key(before) == key) {
         versions.markIntermediate(before, value(before));
       }
@@ -199,7 +201,7 @@ final class Transactions {
 
   private void addMicroOperation(int key, int versionOrListIndex, int readLengthOrSentinel) {
     int previous = latestOperation(key);
-    if (previous >= firstOperations.last()) {
+    if (previous >= firstOperations.get(firstOperations.size() - 1)) {
       operationsSharingKey.set(previous);
       operationsSharingKey.set(keyByOperation.size());
     }
@@ -414,7 +416,7 @@ final class Transactions {
 
   long sizeBytes() {
     return TRANSACTION_BYTES * count()
-        + 4 * keyByOperation.sizeBytes()
+        + 4L * keyByOperation.buffer.length * Integer.BYTES
         + (long) revisions.length * Long.BYTES
         + versions.sizeBytes()
         + lists.sizeBytes();

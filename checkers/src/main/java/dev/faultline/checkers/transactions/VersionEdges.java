@@ -1,8 +1,8 @@
 package dev.faultline.checkers.transactions;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.VersionGraph.Edge;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -138,14 +138,14 @@ final class VersionEdges {
    * ascending order.
    */
   private int[] versions(int key) {
-    IntList all = new IntList();
+    IntArrayList all = new IntArrayList();
     for (Access access : accesses(key)) {
       all.add(access.read());
       all.add(access.written());
     }
     int[] sorted = all.toArray();
     Arrays.sort(sorted);
-    IntList distinct = new IntList();
+    IntArrayList distinct = new IntArrayList();
     int previous = Access.NONE;
     for (int version : sorted) {
       if (version != previous && !transactions.versions.isInitial(version)) {

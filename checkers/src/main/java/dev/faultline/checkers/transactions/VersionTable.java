@@ -1,11 +1,11 @@
 package dev.faultline.checkers.transactions;
 
-import dev.faultline.checkers.history.LongTable;
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.history.ValuePool;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -41,20 +41,20 @@ final class VersionTable {
   private final Set<String> nonStringKeyNames = new HashSet<>();
 
   /** The initial version of each key. */
-  private final IntList initial = new IntList();
+  private final IntArrayList initial = new IntArrayList();
 
   /** The versions that existed before the history began. */
   private final BitSet preloaded = new BitSet();
 
-  private final List<LongTable> versionsByKeyAndCode = new ArrayList<>();
+  private final List<LongIntHashMap> versionsByKeyAndCode = new ArrayList<>();
   final ValuePool values = new ValuePool();
 
-  private final IntList keyOf = new IntList();
+  private final IntArrayList keyOf = new IntArrayList();
 
   /** The value of each version, as encoded by {@code values}. */
   private long[] codes = new long[1024];
 
-  private final IntList writeOperationByVersion = new IntList();
+  private final IntArrayList writeOperationByVersion = new IntArrayList();
 
   private final BitSet writtenOnlyByFailed = new BitSet();
   private final BitSet overwrittenByOwnTransaction = new BitSet();
@@ -90,7 +90,7 @@ final class VersionTable {
     if (!(name instanceof Json.Text)) {
       nonStringKeyNames.add(JsonWriter.toString(name));
     }
-    versionsByKeyAndCode.add(new LongTable());
+    versionsByKeyAndCode.add(new LongIntHashMap());
     initial.add(add(key, ABSENT));
     return key;
   }
@@ -174,9 +174,9 @@ final class VersionTable {
    * Returns the version of {@code key} whose encoded value is {@code code}, adding it if it is new.
    */
   int version(int key, long code) {
-    LongTable known = versionsByKeyAndCode.get(key);
-    int version = known.get(code);
-    if (version == LongTable.NONE) {
+    LongIntHashMap known = versionsByKeyAndCode.get(key);
+    int version = known.getOrDefault(code, -1);
+    if (version < 0) {
       version = add(key, code);
       known.put(code, version);
     }
@@ -293,10 +293,10 @@ final class VersionTable {
   }
 
   long sizeBytes() {
-    // The columns, plus the hash tables, which have two to four slots of a long and an int per
+    // The columns, plus the hash tables, which have up to three slots of a long and an int per
     // version.
     return (long) codes.length * Long.BYTES
-        + 2 * keyOf.sizeBytes()
+        + 2L * keyOf.buffer.length * Integer.BYTES
         + 3L * versionCount() * (Long.BYTES + Integer.BYTES);
   }
 }

@@ -2,10 +2,10 @@ package dev.faultline.checkers.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.ValuePool;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -95,7 +95,7 @@ class SmallStructuresTest {
     assertThat(lists.get(branch).get(0)).isEqualTo(lists.get(lists.trunkIndex(x)).get(0));
   }
 
-  private static String text(VersionTable versions, IntList list) {
+  private static String text(VersionTable versions, IntArrayList list) {
     return Arrays.stream(list.toArray()).mapToObj(versions::text).collect(Collectors.joining(" "));
   }
 

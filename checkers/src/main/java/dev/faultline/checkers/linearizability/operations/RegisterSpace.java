@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability.operations;
 
-import dev.faultline.checkers.history.LongTable;
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.json.Json;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ public final class RegisterSpace implements StateSpace {
    * The numbers of integer values. They have a primitive table because workloads write millions of
    * them.
    */
-  private final LongTable integers = new LongTable();
+  private final LongIntHashMap integers = new LongIntHashMap();
 
   private final Map<Json, Integer> otherValues = new HashMap<>();
   private int valueCount;
@@ -41,7 +41,7 @@ public final class RegisterSpace implements StateSpace {
   /**
    * The number of each call, keyed by its required, excluded and written values packed into a long.
    */
-  private final LongTable calls = new LongTable();
+  private final LongIntHashMap calls = new LongIntHashMap();
 
   private int[] requires = new int[INITIAL_CALL_CAPACITY];
   private int[] excludes = new int[INITIAL_CALL_CAPACITY];
@@ -72,8 +72,8 @@ public final class RegisterSpace implements StateSpace {
       Integer existing = otherValues.putIfAbsent(json, valueCount);
       return existing == null ? valueCount++ : existing;
     }
-    int existing = integers.get(integer);
-    if (existing != LongTable.NONE) {
+    int existing = integers.getOrDefault(integer, -1);
+    if (existing >= 0) {
       return existing;
     }
     integers.put(integer, valueCount);
@@ -83,8 +83,8 @@ public final class RegisterSpace implements StateSpace {
   private int callNumber(int required, int excluded, int written) {
     // A call that excludes a value neither requires nor writes one.
     long key = excluded == NONE ? (required + 1L) << Integer.SIZE | (written + 1L) : -1L - excluded;
-    int existing = calls.get(key);
-    if (existing == LongTable.NONE) {
+    int existing = calls.getOrDefault(key, -1);
+    if (existing < 0) {
       existing = appendCall(required, excluded, written);
       calls.put(key, existing);
     }
@@ -166,9 +166,8 @@ public final class RegisterSpace implements StateSpace {
 
   @Override
   public long memoryBytes() {
-    return integers.sizeBytes()
+    return ((long) integers.keys.length + calls.keys.length) * (Long.BYTES + Integer.BYTES)
         + otherValues.size() * VALUE_BYTES
-        + calls.sizeBytes()
         + 3L * requires.length * Integer.BYTES;
   }
 

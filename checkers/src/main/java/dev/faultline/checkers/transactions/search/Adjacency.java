@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions.search;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 
 /** An immutable relation between dense integers, in compressed sparse row form. */
 final class Adjacency {
@@ -9,7 +9,7 @@ final class Adjacency {
   private final int[] values;
 
   /** Maps each of {@code rows} to the entry of {@code columns} at the same index. */
-  Adjacency(int rowCount, IntList rows, IntList columns) {
+  Adjacency(int rowCount, IntArrayList rows, IntArrayList columns) {
     rowStartOffsets = new int[rowCount + 2];
     for (int i = 0; i < rows.size(); i++) {
       rowStartOffsets[rows.get(i) + 2]++;

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions.search;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -30,19 +30,19 @@ public final class CommittedHistory {
 
     private final boolean isListWorkload;
     private final int keys;
-    private final IntList originalIds = new IntList();
-    private final IntList processes = new IntList();
-    private final IntList invocations = new IntList();
-    private final IntList completions = new IntList();
-    private final IntList firstWrites = new IntList();
-    private final IntList writers = new IntList();
-    private final IntList writeKeys = new IntList();
-    private final IntList writeOperations = new IntList();
-    private final IntList readers = new IntList();
-    private final IntList sources = new IntList();
-    private final IntList readOperations = new IntList();
-    private final IntList earlierWrites = new IntList();
-    private final IntList laterWrites = new IntList();
+    private final IntArrayList originalIds = new IntArrayList();
+    private final IntArrayList processes = new IntArrayList();
+    private final IntArrayList invocations = new IntArrayList();
+    private final IntArrayList completions = new IntArrayList();
+    private final IntArrayList firstWrites = new IntArrayList();
+    private final IntArrayList writers = new IntArrayList();
+    private final IntArrayList writeKeys = new IntArrayList();
+    private final IntArrayList writeOperations = new IntArrayList();
+    private final IntArrayList readers = new IntArrayList();
+    private final IntArrayList sources = new IntArrayList();
+    private final IntArrayList readOperations = new IntArrayList();
+    private final IntArrayList earlierWrites = new IntArrayList();
+    private final IntArrayList laterWrites = new IntArrayList();
     private final List<AmbiguousRead> ambiguousReads = new ArrayList<>();
     private Scans scans = Scans.none();
 
@@ -280,7 +280,7 @@ public final class CommittedHistory {
 
   /** Returns the writes that {@code read} may have observed. */
   int[] sourcesOf(AmbiguousRead read) {
-    IntList sources = new IntList();
+    IntArrayList sources = new IntArrayList();
     for (int write : read.sources()) {
       if (writer[write] != read.reader()) {
         sources.add(write);
@@ -426,7 +426,7 @@ public final class CommittedHistory {
   /** Carries the known order from {@code write} across the dropped writes. */
   private void addRetainedSuccessors(int write, int[] newWriteNumbers, Builder restrictedHistory) {
     BitSet visited = new BitSet();
-    IntList stack = new IntList();
+    IntArrayList stack = new IntArrayList();
     stack.add(write);
     while (!stack.isEmpty()) {
       int at = stack.removeLast();

@@ -2,8 +2,8 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +31,9 @@ final class OrderedGraph {
     final Adjacency permanentEdges;
 
     /** For each node, pairs of a neighbour and a label. */
-    final @Nullable IntList[] added;
+    final @Nullable IntArrayList[] added;
 
-    final IntList queue = new IntList();
+    final IntArrayList queue = new IntArrayList();
     final int[] lastReachedBySearch;
     final int[] parent;
     final int[] parentLabel;
@@ -41,14 +41,14 @@ final class OrderedGraph {
 
     Direction(Adjacency permanentEdges, int nodes) {
       this.permanentEdges = permanentEdges;
-      added = new IntList[nodes];
+      added = new IntArrayList[nodes];
       lastReachedBySearch = new int[nodes];
       parent = new int[nodes];
       parentLabel = new int[nodes];
     }
 
     void restart() {
-      queue.truncate(0);
+      queue.resize(0);
       queueHead = 0;
     }
 
@@ -65,7 +65,7 @@ final class OrderedGraph {
           i++) {
         visit(permanentEdges.get(i), node, NONE, other);
       }
-      IntList edges = added[node];
+      IntArrayList edges = added[node];
       steps +=
           1
               + (permanentEdges.end(node)
@@ -98,9 +98,9 @@ final class OrderedGraph {
     }
 
     void add(int node, int neighbour, int label) {
-      IntList edges = added[node];
+      IntArrayList edges = added[node];
       if (edges == null) {
-        edges = new IntList();
+        edges = new IntArrayList();
         added[node] = edges;
       }
       edges.add(neighbour);
@@ -109,18 +109,18 @@ final class OrderedGraph {
 
     /** Removes one edge of {@code node} that has {@code label}. */
     void remove(int node, int label) {
-      IntList edges = added[node];
+      IntArrayList edges = added[node];
       for (int i = edges == null ? 0 : edges.size(); edges != null && i > 0; i -= 2) {
         if (edges.get(i - 1) == label) {
-          edges.set(i - 1, edges.last());
+          edges.set(i - 1, edges.get(edges.size() - 1));
           edges.set(i - 2, edges.get(edges.size() - 2));
-          edges.truncate(edges.size() - 2);
+          edges.resize(edges.size() - 2);
           return;
         }
       }
     }
 
-    void appendPathFromMeetingNode(IntList nodes, IntList labels) {
+    void appendPathFromMeetingNode(IntArrayList nodes, IntArrayList labels) {
       for (int node = meetingNode; node != NONE; node = parent[node]) {
         nodes.add(node);
         if (parentLabel[node] != NONE) {
@@ -180,7 +180,7 @@ final class OrderedGraph {
    * Returns whether edges from {@code sources} to {@code target} would close a cycle, using only
    * the added edges whose labels are {@code usable}.
    */
-  boolean closesCycle(IntList sources, int target, IntPredicate usable) {
+  boolean closesCycle(IntArrayList sources, int target, IntPredicate usable) {
     searchId++;
     meetingNode = NONE;
     minSearchedPosition = position[target];
@@ -205,13 +205,13 @@ final class OrderedGraph {
   }
 
   /** Appends the nodes and labels of the cycle that {@link #closesCycle} has just found. */
-  void traceCycle(IntList nodes, IntList labels) {
+  void traceCycle(IntArrayList nodes, IntArrayList labels) {
     forward.appendPathFromMeetingNode(nodes, labels);
     backward.appendPathFromMeetingNode(nodes, labels);
   }
 
   /** Adds edges from {@code sources} to {@code target}, which must close no cycle. */
-  void add(IntList sources, int target, int label) {
+  void add(IntArrayList sources, int target, int label) {
     if (closesCycle(sources, target, unused -> true)) {
       throw new IllegalStateException("the edges to node " + target + " close a cycle");
     }
@@ -226,7 +226,7 @@ final class OrderedGraph {
   }
 
   /** Removes edges that {@link #add} added with the same arguments. */
-  void remove(IntList sources, int target, int label) {
+  void remove(IntArrayList sources, int target, int label) {
     for (int i = 0; i < sources.size(); i++) {
       forward.remove(sources.get(i), label);
       backward.remove(target, label);

@@ -2,10 +2,10 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.Plurals;
-import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Trail.Nogood;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -85,10 +85,10 @@ final class PolygraphSolver implements ResumableSolver {
 
   private final int[] previousWrite;
 
-  private final LongTable variableByWritePair = new LongTable();
+  private final LongIntHashMap variableByWritePair = new LongIntHashMap();
 
   /** For each literal, the write that it puts first. Its negation has the other write. */
-  private final IntList firstWrites = new IntList();
+  private final IntArrayList firstWrites = new IntArrayList();
 
   /** The literals whose edges are in the graph. */
   private final BitSet applied = new BitSet();
@@ -117,7 +117,7 @@ final class PolygraphSolver implements ResumableSolver {
   private long steps;
 
   /** A reused buffer for the source nodes of one group of edges. */
-  private final IntList sources = new IntList();
+  private final IntArrayList sources = new IntArrayList();
 
   /** The transactions involved in the proof that no order exists. */
   private final BitSet core = new BitSet();
@@ -127,7 +127,7 @@ final class PolygraphSolver implements ResumableSolver {
 
   /** A stack without duplicates. */
   private static final class WorkList {
-    final IntList items = new IntList();
+    final IntArrayList items = new IntArrayList();
     final boolean[] contains;
 
     WorkList(int capacity) {
@@ -146,7 +146,7 @@ final class PolygraphSolver implements ResumableSolver {
     }
 
     int pop() {
-      contains[items.last()] = false;
+      contains[items.get(items.size() - 1)] = false;
       return items.removeLast();
     }
   }
@@ -158,8 +158,8 @@ final class PolygraphSolver implements ResumableSolver {
     this.memoryBytes = memoryBytes;
     precedence = new Precedence(history, level, deadline);
     int writes = history.writer.length;
-    IntList read = new IntList();
-    IntList readerIds = new IntList();
+    IntArrayList read = new IntArrayList();
+    IntArrayList readerIds = new IntArrayList();
     for (int t = 0; t < history.transactionCount; t++) {
       for (int i = history.firstRead[t]; i < history.firstRead[t + 1]; i++) {
         read.add(history.source[i]);
@@ -295,8 +295,8 @@ final class PolygraphSolver implements ResumableSolver {
     int conflictingWriter = history.writer[observed[index]];
     List<ReadRepair> repairs = repairs(read, conflictingWriter);
     int maxCandidates = mayDecide || repairs.size() > MAX_REPAIRS_PRUNED ? 1 : 2;
-    IntList possible = new IntList();
-    IntList negations = new IntList();
+    IntArrayList possible = new IntArrayList();
+    IntArrayList negations = new IntArrayList();
     boolean hasPruned = false;
     for (int i = 0; i < repairs.size() && possible.size() < maxCandidates; i++) {
       int literal = literal(repairs.get(i));
@@ -494,8 +494,8 @@ final class PolygraphSolver implements ResumableSolver {
   /** Returns the literal that puts {@code first} before {@code second}. */
   private int literal(int first, int second) {
     long pair = (long) Math.min(first, second) << Integer.SIZE | Math.max(first, second);
-    int variable = variableByWritePair.get(pair);
-    if (variable == LongTable.NONE) {
+    int variable = variableByWritePair.getOrDefault(pair, -1);
+    if (variable < 0) {
       variable = trail.addVariable();
       variableByWritePair.put(pair, variable);
       firstWrites.add(first);
@@ -571,8 +571,8 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   private Nogood nogoodOfLastFoundCycle(int literal) {
-    IntList nodes = new IntList();
-    IntList literals = new IntList();
+    IntArrayList nodes = new IntArrayList();
+    IntArrayList literals = new IntArrayList();
     literals.add(literal);
     graph().traceCycle(nodes, literals);
     return new Nogood(literals.toArray(), nodes.toArray(), List.of());
@@ -588,9 +588,9 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   /** Returns the sources of a group of edges, in a list that the next call overwrites. */
-  private IntList sources(int literal, int group) {
+  private IntArrayList sources(int literal, int group) {
     int first = firstWrites.get(literal);
-    sources.truncate(0);
+    sources.resize(0);
     int[] edges = repairEdges.get(literal >> 1);
     if (edges != null) {
       sources.add(edges[2 * group]);

@@ -3,8 +3,8 @@ package dev.faultline.checkers.transactions.search;
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NEVER;
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
@@ -28,8 +28,8 @@ final class Precedence {
   /** 1 if a transaction has two nodes, and 0 if it has one. */
   private final int shift;
 
-  private final IntList edgeSources = new IntList();
-  private final IntList edgeTargets = new IntList();
+  private final IntArrayList edgeSources = new IntArrayList();
+  private final IntArrayList edgeTargets = new IntArrayList();
   private int nodeCount;
 
   /** A cycle that the last sort found, as a node on it. */
@@ -159,7 +159,7 @@ final class Precedence {
     int[] next = new int[graphSize];
     Arrays.fill(next, NONE);
     boolean[] done = new boolean[graphSize];
-    IntList stack = new IntList();
+    IntArrayList stack = new IntArrayList();
     for (int i = 0; i < preferredOrder.length + graphSize; i++) {
       int root = i < preferredOrder.length ? preferredOrder[i] : i - preferredOrder.length;
       if (!done[root]) {
@@ -168,7 +168,7 @@ final class Precedence {
       }
       while (!stack.isEmpty()) {
         deadline.check();
-        int node = stack.last();
+        int node = stack.get(stack.size() - 1);
         if (next[node] == predecessors.end(node)) {
           done[node] = true;
           order[sorted++] = stack.removeLast();
@@ -232,8 +232,8 @@ final class Precedence {
    * less the longest chain that starts from it.
    */
   private int[] byDepth() {
-    IntList earlier = new IntList();
-    IntList later = new IntList();
+    IntArrayList earlier = new IntArrayList();
+    IntArrayList later = new IntArrayList();
     int[] sessions = history.sessionPredecessors();
     for (int t = 0; t < history.transactionCount; t++) {
       for (int read = history.firstRead[t]; read <= history.firstRead[t + 1]; read++) {
@@ -272,7 +272,7 @@ final class Precedence {
     Adjacency predecessors = predecessors();
     int[] next = new int[nodeCount];
     Arrays.fill(next, NONE);
-    IntList queue = new IntList();
+    IntArrayList queue = new IntArrayList();
     queue.add(nodeOnCycle);
     for (int head = 0; next[nodeOnCycle] == NONE; head++) {
       int node = queue.get(head);

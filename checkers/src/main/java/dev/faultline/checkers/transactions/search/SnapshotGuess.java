@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions.search;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -79,7 +79,7 @@ final class SnapshotGuess {
    */
   int[] order(Precedence precedence, int @Nullable [] sessionPredecessors) {
     for (int t = 0; t < history.transactionCount; t++) {
-      IntList needed = new IntList();
+      IntArrayList needed = new IntArrayList();
       if (snapshot(t, null) < 0 && snapshot(t, needed) >= 0) {
         IntStream.of(needed.toArray()).forEach(this::commit);
       }
@@ -107,7 +107,7 @@ final class SnapshotGuess {
    *
    * @param needed if not null, receives further transactions that must have committed
    */
-  private int snapshot(int t, @Nullable IntList needed) {
+  private int snapshot(int t, @Nullable IntArrayList needed) {
     int latest = time(t);
     int mustSee = -1;
     for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
@@ -136,9 +136,9 @@ final class SnapshotGuess {
    * Returns {@code snapshot} if it explains the ambiguous reads, and else the time of a write that
    * it must not see.
    */
-  private int beforeContradictions(int t, int snapshot, @Nullable IntList needed) {
+  private int beforeContradictions(int t, int snapshot, @Nullable IntArrayList needed) {
     if (needed != null) {
-      needed.truncate(0);
+      needed.resize(0);
     }
     for (AmbiguousRead read : ambiguousByReader.get(t)) {
       Map.Entry<Integer, Integer> seen = lastBefore(read.key(), snapshot);

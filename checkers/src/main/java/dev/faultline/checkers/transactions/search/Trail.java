@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions.search;
 
-import dev.faultline.checkers.transactions.graph.IntList;
+import com.carrotsearch.hppc.IntArrayList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -40,18 +40,18 @@ final class Trail {
 
   private final IntConsumer onRetract;
   private final BitSet holds = new BitSet();
-  private final IntList decisionLevelByVariable = new IntList();
+  private final IntArrayList decisionLevelByVariable = new IntArrayList();
   private final List<@Nullable Nogood> reasonByVariable = new ArrayList<>();
   private final List<@Nullable List<Nogood>> watchingNogoodsByLiteral = new ArrayList<>();
 
   /** The literals that are not permanent, in order of assignment. */
-  private final IntList assigned = new IntList();
+  private final IntArrayList assigned = new IntArrayList();
 
   /** For each decision, its index in {@link #assigned}. */
-  private final IntList decisions = new IntList();
+  private final IntArrayList decisions = new IntArrayList();
 
   /** The literals whose consequences have not been drawn yet. May include retracted ones. */
-  private final IntList pending = new IntList();
+  private final IntArrayList pending = new IntArrayList();
 
   private final BitSet markedInConflictAnalysis = new BitSet();
   private long sizeBytes;
@@ -193,7 +193,7 @@ final class Trail {
     }
     backjump(conflictLevel);
     List<Nogood> premises = new ArrayList<>();
-    IntList learned = new IntList();
+    IntArrayList learned = new IntArrayList();
     learned.add(0);
     int unresolved = 0;
     int index = assigned.size();
@@ -252,7 +252,7 @@ final class Trail {
         holds.clear(literal);
         onRetract.accept(literal);
       }
-      decisions.truncate(level);
+      decisions.resize(level);
     }
   }
 }

@@ -2,8 +2,8 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
+import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class VectorClocks {
       return null;
     }
     int[] sessionOf = new int[history.transactionCount];
-    IntList lastOfSession = new IntList();
+    IntArrayList lastOfSession = new IntArrayList();
     for (int t : order) {
       int before = sessionPredecessor[t];
       // A session forks at an indeterminate transaction, which precedes no other.

@@ -2,10 +2,10 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import dev.faultline.checkers.Plurals;
-import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.transactions.graph.Deadline;
-import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Level.Reads;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -43,7 +43,7 @@ final class VisibilitySaturation implements Solver {
   private final int[] sessionPredecessor;
 
   /** The reader that caused each added edge. */
-  private final LongTable causes = new LongTable();
+  private final LongIntHashMap causes = new LongIntHashMap();
 
   private final int[] position;
 
@@ -56,7 +56,7 @@ final class VisibilitySaturation implements Solver {
   private @Nullable VectorClocks clocks;
 
   /** The transactions that are visible to the current reader. */
-  private final IntList visible = new IntList();
+  private final IntArrayList visible = new IntArrayList();
 
   /** For each of {@link #visible}, the transaction that observed it. */
   private final int[] observer;
@@ -198,7 +198,7 @@ final class VisibilitySaturation implements Solver {
   }
 
   private void addCommitOrderEdge(int earlier, int later, int causingReader) {
-    if (causes.get(edgeKey(earlier, later)) == LongTable.NONE) {
+    if (!causes.containsKey(edgeKey(earlier, later))) {
       causes.put(edgeKey(earlier, later), causingReader);
       graph.add(earlier, later);
       addedEdgeCount++;
@@ -211,7 +211,7 @@ final class VisibilitySaturation implements Solver {
 
   private void startSearch() {
     searchId++;
-    visible.truncate(0);
+    visible.resize(0);
   }
 
   /** Finds the transactions from position {@code from} on that are visible to {@code reader}. */
@@ -269,8 +269,8 @@ final class VisibilitySaturation implements Solver {
     int[] cycle = graph.cycle();
     core.or(graph.transactions(cycle));
     for (int i = 0; i < cycle.length; i++) {
-      int reader = causes.get(edgeKey(cycle[i], cycle[(i + 1) % cycle.length]));
-      if (reader != LongTable.NONE) {
+      int reader = causes.getOrDefault(edgeKey(cycle[i], cycle[(i + 1) % cycle.length]), -1);
+      if (reader >= 0) {
         startSearch();
         findVisible(reader, position[cycle[i]]);
         addPathToCore(cycle[i], reader);
