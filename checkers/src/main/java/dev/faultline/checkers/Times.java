@@ -5,12 +5,7 @@ import java.util.Locale;
 /** Formats times for display: {@code 12.402 s} for an instant, {@code 14 ms} for a duration. */
 public final class Times {
 
-  private static final long NANOS_PER_MICRO = 1_000;
-  private static final long NANOS_PER_MILLI = 1_000_000;
   private static final double NANOS_PER_SECOND = 1e9;
-
-  /** Durations below this many microseconds are shown in nanoseconds. */
-  private static final int LARGEST_IN_SMALL_UNIT = 10;
 
   private Times() {}
 
@@ -22,17 +17,28 @@ public final class Times {
     return String.format(Locale.ROOT, "%.3f s", nanos / NANOS_PER_SECOND);
   }
 
-  /** Formats a duration, given in nanoseconds, in a unit that suits its length. */
+  /**
+   * Formats a duration, given in nanoseconds, in a unit that suits its length: {@code 40 µs},
+   * {@code 1.9 s}, {@code 2 h 17 min}.
+   */
   public static String duration(long nanos) {
-    if (nanos < LARGEST_IN_SMALL_UNIT * NANOS_PER_MICRO) {
-      return nanos + " ns";
+    double seconds = nanos / NANOS_PER_SECOND;
+    long rounded = Math.round(seconds);
+    if (rounded >= 3600) {
+      return String.format(Locale.ROOT, "%,d h %d min", rounded / 3600, rounded / 60 % 60);
     }
-    if (nanos < LARGEST_IN_SMALL_UNIT * NANOS_PER_MILLI / 10) {
-      return nanos / NANOS_PER_MICRO + " µs";
+    if (rounded >= 60) {
+      return rounded / 60 + " min" + (rounded % 60 == 0 ? "" : " " + rounded % 60 + " s");
     }
-    if (nanos < NANOS_PER_SECOND) {
-      return nanos / NANOS_PER_MILLI + " ms";
+    if (seconds >= 0.9995) {
+      return String.format(Locale.ROOT, seconds < 9.95 ? "%.1f s" : "%.0f s", seconds);
     }
-    return String.format(Locale.ROOT, "%.1f s", nanos / NANOS_PER_SECOND);
+    if (seconds >= 0.00995 || nanos % 1_000_000 == 0) {
+      return Math.round(nanos / 1e6) + " ms";
+    }
+    if (seconds >= 0.0001) {
+      return String.format(Locale.ROOT, "%.1f ms", nanos / 1e6);
+    }
+    return nanos >= 10_000 ? nanos / 1_000 + " µs" : nanos + " ns";
   }
 }

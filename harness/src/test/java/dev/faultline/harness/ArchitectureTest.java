@@ -68,7 +68,7 @@ class ArchitectureTest {
           .whereLayer("raft-server")
           .mayOnlyBeAccessedByLayers("harness")
           .whereLayer("checkers")
-          .mayOnlyBeAccessedByLayers("harness", "workloads", "results");
+          .mayOnlyBeAccessedByLayers("harness", "workloads", "nemeses", "results");
 
   /** Treats each package directly below the harness, with its subpackages, as one unit. */
   @ArchTest
@@ -132,7 +132,7 @@ class ArchitectureTest {
           .resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"));
 
   @ArchTest
-  static final ArchRule CHECKERS_NEED_ONLY_THE_JDK_AND_PARSERS =
+  static final ArchRule CHECKERS_NEED_ONLY_THE_JDK_PARSERS_AND_COLLECTIONS =
       ArchRuleDefinition.classes()
           .that()
           .resideInAPackage("dev.faultline.checkers..")
@@ -143,6 +143,7 @@ class ArchitectureTest {
               "org.jspecify.annotations..",
               "tools.jackson..",
               "de.siegmar..",
+              "com.carrotsearch.hppc..",
               "dev.faultline.checkers..");
 
   @ArchTest

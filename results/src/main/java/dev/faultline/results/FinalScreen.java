@@ -4,6 +4,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.RunProperties;
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.DiskLosses;
@@ -175,7 +176,7 @@ final class FinalScreen {
       return run.harness().tasksPerProcessor() + " runnable tasks per CPU";
     }
     return "scheduling lag of up to "
-        + ScreenText.nonBreaking(NumberText.duration(run.harness().loopLatenessMaxNanos()));
+        + ScreenText.nonBreaking(Times.duration(run.harness().loopLatenessMaxNanos()));
   }
 
   /** Returns why {@code result} is UNKNOWN, with the name of its checker. */
@@ -300,7 +301,7 @@ final class FinalScreen {
         "recovery",
         recovery == null
             ? "not observed"
-            : NumberText.duration(recovery) + " after all faults were healed");
+            : Times.duration(recovery) + " after all faults were healed");
     StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)
@@ -317,8 +318,8 @@ final class FinalScreen {
       return after + "never";
     }
     return after
-        + NumberText.duration(median)
-        + (median.equals(max) ? "" : " median, " + NumberText.duration(max) + " max");
+        + Times.duration(median)
+        + (median.equals(max) ? "" : " median, " + Times.duration(max) + " max");
   }
 
   /** Shows the upgrade, the damaged files, and the nodes that refused to run. */

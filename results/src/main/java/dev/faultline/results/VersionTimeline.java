@@ -1,10 +1,10 @@
 package dev.faultline.results;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,7 +139,7 @@ public record VersionTimeline(List<Period> periods) {
                 rolledBack.isEmpty()
                     ? ""
                     : "; " + ScreenText.joinWithAnd(rolledBack) + " rolled back",
-                ScreenText.nonBreaking(NumberText.duration(mixedNanos(endNanos)))));
+                ScreenText.nonBreaking(Times.duration(mixedNanos(endNanos)))));
   }
 
   private List<String> nodes(Predicate<Period> test) {

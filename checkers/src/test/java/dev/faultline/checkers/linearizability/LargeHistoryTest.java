@@ -137,7 +137,7 @@ class LargeHistoryTest {
       CheckResult result = large.check(CHECKER.withClock(clock));
       if (result.verdict() instanceof Verdict.Unknown(String reason)
           && reason.contains(" events unchecked")) {
-        assertThat(reason).startsWith("the check timed out after 10.0 s with ");
+        assertThat(reason).startsWith("the check timed out after 10 s with ");
         left.add(Integer.valueOf(reason.replaceAll(".*with ([\\d,]+) .*", "$1").replace(",", "")));
       }
     }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -164,14 +163,6 @@ class HuntSummaryTest {
     hunt(SHORT + " --runs=1 --exclude=register,append");
     JsonNode tried = json(hunt("--resume --runs=6 --json")).get("exercised");
     assertThat(tried.get("workloads").propertyNames()).doesNotContain("register", "append");
-  }
-
-  @Test
-  void longHuntsShowTheirMinutes() {
-    assertThat(HuntScreen.formatDuration(Duration.ofMinutes(137).toMillis()))
-        .isEqualTo("2 h 17 min");
-    assertThat(HuntScreen.formatDuration(Duration.ofSeconds(90).toMillis()))
-        .isEqualTo("1 min 30 s");
   }
 
   private Ran hunt(String options) {

@@ -18,6 +18,7 @@ import static dev.faultline.nemeses.fault.FaultParameter.STALL;
 import static dev.faultline.nemeses.fault.FaultParameter.STALL_PROBABILITY;
 import static dev.faultline.nemeses.fault.FaultParameter.TIMING;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.CrashCheck;
@@ -445,11 +446,11 @@ public sealed interface FaultAction {
     @Override
     public String description() {
       String offset =
-          formatDuration(clock.offset().abs())
+          Times.duration(clock.offset().abs().toNanos())
               + (clock.offset().isNegative() ? " behind" : " ahead");
       return switch (shape) {
         case OFFSET -> offset;
-        case JUMP -> offset + " and back every " + formatDuration(clock.period());
+        case JUMP -> offset + " and back every " + Times.duration(clock.period().toNanos());
         case RATE -> clock.rate() + " times as fast";
       };
     }
@@ -501,7 +502,7 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return syncDelay.isZero() ? "" : "each sync takes " + formatDuration(syncDelay);
+      return syncDelay.isZero() ? "" : "each sync takes " + Times.duration(syncDelay.toNanos());
     }
   }
 
@@ -569,7 +570,9 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return "call " + callNumber + (delay.isZero() ? "" : ", by " + formatDuration(delay));
+      return "call "
+          + callNumber
+          + (delay.isZero() ? "" : ", by " + Times.duration(delay.toNanos()));
     }
   }
 
@@ -646,13 +649,6 @@ public sealed interface FaultAction {
     public boolean mayRestartTargets() {
       return true;
     }
-  }
-
-  private static String formatDuration(Duration time) {
-    if (time.toSeconds() < 10) {
-      return time.toMillis() + " ms";
-    }
-    return time.toMinutes() < 10 ? time.toSeconds() + " s" : time.toMinutes() + " min";
   }
 
   private static void requireInRange(String parameter, long number, long min, long max) {

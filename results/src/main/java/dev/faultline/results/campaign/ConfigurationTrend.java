@@ -1,8 +1,8 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.ConfigurationTrend.CampaignTotals;
-import dev.faultline.results.text.NumberText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,7 +61,7 @@ record ConfigurationTrend(List<CampaignCell> cells, List<CampaignTotals> totals)
     }
 
     String formatRecovery() {
-      return recoveryNanos == null ? "–" : NumberText.duration(recoveryNanos);
+      return recoveryNanos == null ? "–" : Times.duration(recoveryNanos);
     }
 
     int runs() {

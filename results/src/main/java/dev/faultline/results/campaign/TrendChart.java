@@ -1,9 +1,9 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.campaign.ConfigurationTrend.CampaignTotals;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.text.MarkupWriter;
-import dev.faultline.results.text.NumberText;
 import java.util.List;
 
 /**
@@ -63,7 +63,7 @@ final class TrendChart {
     if (recovery != null && maxRecoveryNanos > 0) {
       double floor = 2 * (ROW_GAP + BAR_HEIGHT);
       double top = drawBar(x, floor, width, BAR_HEIGHT * recovery / maxRecoveryNanos, "recovery");
-      drawText(x, top - 5, NumberText.duration(recovery), "number");
+      drawText(x, top - 5, Times.duration(recovery), "number");
     }
     if (barSpacing >= 40) {
       String day = CampaignText.formatUtcToMinute(totals.stored().campaign().started());

@@ -5,6 +5,7 @@ import static dev.faultline.results.compare.SystemStatistics.NOT_STARTED;
 import static dev.faultline.results.compare.SystemStatistics.OUTSIDE_FAULTS;
 import static java.util.stream.Collectors.joining;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.compare.Latencies.Quantiles;
 import dev.faultline.results.compare.RunStatistics.ErrorCount;
 import dev.faultline.results.compare.SystemComparison.Setting;
@@ -253,7 +254,7 @@ final class ComparisonTable {
     table.section("servers, per run");
     addRow("leader changes", system -> textOrEmptyCell(system.leaderChanges()));
     addServerMetricRow("peak memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
-    addServerMetricRow("CPU time", meanPerRun(ServerMetrics::processorNanos), NumberText::duration);
+    addServerMetricRow("CPU time", meanPerRun(ServerMetrics::processorNanos), Times::duration);
     addServerMetricRow(
         "log bytes written", meanPerRun(ServerMetrics::writtenBytes), NumberText::bytes);
     addServerMetricRow("fsyncs", meanPerRun(ServerMetrics::fsyncs), NumberText::count);
@@ -367,7 +368,7 @@ final class ComparisonTable {
 
   private static String formatMax(TimeSpread times) {
     Long max = times.maxNanos();
-    return max == null ? EMPTY_CELL : NumberText.duration(max);
+    return max == null ? EMPTY_CELL : Times.duration(max);
   }
 
   private static String textOrEmptyCell(@Nullable Object value) {

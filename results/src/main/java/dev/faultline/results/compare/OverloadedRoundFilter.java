@@ -1,8 +1,8 @@
 package dev.faultline.results.compare;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.compare.ComparedRun.Checked;
-import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class OverloadedRoundFilter {
     long maxLagNanos = lagNanosByRound.values().stream().mapToLong(Long::longValue).max().orElse(0);
     String overloadClause =
         "the machine was overloaded (scheduling lag of up to %s)."
-            .formatted(NumberText.duration(maxLagNanos));
+            .formatted(Times.duration(maxLagNanos));
     if (hasTooFewValidRounds()) {
       return Optional.of("Only large differences in speed can be detected: " + overloadClause);
     }

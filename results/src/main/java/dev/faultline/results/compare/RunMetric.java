@@ -1,5 +1,6 @@
 package dev.faultline.results.compare;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.text.NumberText;
 import java.util.Locale;
 
@@ -46,7 +47,7 @@ public enum RunMetric {
   /** Formats a value with its unit: {@code 3.1 syncs}, {@code 250 ms}. */
   public String format(double value) {
     return unit.isEmpty()
-        ? NumberText.duration(Math.round(value))
+        ? Times.duration(Math.round(value))
         : NumberText.rounded(value) + " " + unit;
   }
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.Times;
 import dev.faultline.results.compare.ServerMetrics.Quantile;
-import dev.faultline.results.text.NumberText;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -73,7 +73,7 @@ public record ServerMetrics(
       boolean bounded = highSeconds != null && lowSeconds > 0;
       double shown = highSeconds == null ? lowSeconds : bounded ? seconds : highSeconds;
       return (highSeconds == null ? "> " : bounded ? "~" : "< ")
-          + NumberText.duration(Math.round(shown * 1e9));
+          + Times.duration(Math.round(shown * 1e9));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.faultline.results.compare;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.faultline.results.text.NumberText;
+import dev.faultline.checkers.Times;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +47,9 @@ public record TimeSpread(
     if (minNanos == null || medianNanos == null || maxNanos == null) {
       return unfinished == 0 ? "–" : "never (n=" + unfinished + ")";
     }
-    String median = NumberText.duration(medianNanos);
-    String min = NumberText.duration(minNanos);
-    String max = unfinished > 0 ? "never" : NumberText.duration(maxNanos);
+    String median = Times.duration(medianNanos);
+    String min = Times.duration(minNanos);
+    String max = unfinished > 0 ? "never" : Times.duration(maxNanos);
     String unit = median.substring(median.lastIndexOf(' '));
     String range =
         hasUnit(min, unit) && hasUnit(max, unit)

@@ -1,7 +1,7 @@
 package dev.faultline.results.explain;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.JsonFiles;
-import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,13 +63,13 @@ public record Message(
       return "lost";
     }
     if (arrivedNanos - sentNanos > DELAYED_NANOS) {
-      return "delayed " + NumberText.duration(arrivedNanos - sentNanos);
+      return "delayed " + Times.duration(arrivedNanos - sentNanos);
     }
     if (readNanos == null) {
       return "never read";
     }
     return readNanos - arrivedNanos > DELAYED_NANOS
-        ? "read after " + NumberText.duration(readNanos - arrivedNanos)
+        ? "read after " + Times.duration(readNanos - arrivedNanos)
         : "";
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.results.series;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.page.HtmlPage;
 import dev.faultline.results.series.Observations.Progress;
 import dev.faultline.results.text.NumberText;
@@ -98,7 +99,7 @@ final class SeriesCharts {
     page.leaf("text", "0", "x", CURVE_LEFT - 8, "y", CURVE_BOTTOM + 4, "text-anchor", "end");
     page.leaf(
         "text",
-        NumberText.duration(last.coreMillis() * 1_000_000) + " on all cores together",
+        Times.duration(last.coreMillis() * 1_000_000) + " on all cores together",
         "x",
         CURVE_LEFT + CURVE_WIDTH,
         "y",

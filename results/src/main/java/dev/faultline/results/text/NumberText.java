@@ -3,7 +3,6 @@ package dev.faultline.results.text;
 import dev.faultline.checkers.Plurals;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /** Formats numbers, times and sizes for people, independently of the locale. */
 public final class NumberText {
@@ -35,22 +34,6 @@ public final class NumberText {
   /** Formats a time as seconds with one decimal place and the unit: {@code 54.2 s}. */
   public static String roundedSeconds(long nanos) {
     return String.format(Locale.ROOT, "%.1f s", nanos / NANOS_IN_SECOND);
-  }
-
-  /** Formats a duration with two or three digits: {@code 14 ms}, {@code 1.9 s}. */
-  public static String duration(long nanos) {
-    double seconds = nanos / NANOS_IN_SECOND;
-    if (seconds >= 60) {
-      long rounded = Math.round(seconds);
-      return rounded / 60 + " min " + rounded % 60 + " s";
-    }
-    if (seconds >= 0.9995) {
-      return String.format(Locale.ROOT, seconds < 9.95 ? "%.1f s" : "%.0f s", seconds);
-    }
-    if (nanos >= TimeUnit.MILLISECONDS.toNanos(10)) {
-      return Math.round(nanos / 1e6) + " ms";
-    }
-    return nanos == 0 ? "0 ms" : String.format(Locale.ROOT, "%.1f ms", nanos / 1e6);
   }
 
   /** Formats a size with two or three digits, in decimal units: {@code 245 MB}, {@code 1.4 GB}. */

@@ -1,5 +1,6 @@
 package dev.faultline.results.web;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.FaultAvailability;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.page.HtmlPage;
@@ -64,7 +65,7 @@ final class ComparedRunsPage {
     addRowUnlessEmpty("workload", RunSummary::workload);
     addRowUnlessEmpty("faults", run -> String.join(", ", run.faults()));
     addRowUnlessEmpty("seed", RunSummary::seed);
-    addRowUnlessEmpty("duration", run -> NumberText.duration(run.durationNanos()));
+    addRowUnlessEmpty("duration", run -> Times.duration(run.durationNanos()));
     addRowUnlessEmpty(
         "operations ok", run -> NumberText.count(run.measurements().operations().ok()));
     addRowUnlessEmpty("failed", run -> NumberText.count(run.measurements().operations().fail()));
@@ -86,7 +87,7 @@ final class ComparedRunsPage {
                   .filter(fault -> fault.fault().equals(kind))
                   .findFirst()
                   .map(FaultAvailability::firstSuccessMedianNanos)
-                  .map(NumberText::duration)
+                  .map(Times::duration)
                   .orElse("–"));
     }
     addRowUnlessEmpty(
@@ -95,6 +96,6 @@ final class ComparedRunsPage {
   }
 
   private static String durationOrDash(@Nullable Long nanos) {
-    return nanos == null ? "–" : NumberText.duration(nanos);
+    return nanos == null ? "–" : Times.duration(nanos);
   }
 }

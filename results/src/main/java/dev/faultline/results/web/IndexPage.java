@@ -1,5 +1,6 @@
 package dev.faultline.results.web;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.page.HtmlPage;
 import dev.faultline.results.text.MarkupWriter;
@@ -159,7 +160,7 @@ final class IndexPage {
     page.leaf("td", run.faults().isEmpty() ? "none" : String.join(", ", run.faults()));
     page.leaf("td", NumberText.count(run.measurements().operations().total()));
     Long recovery = run.measurements().recoveryNanos();
-    page.leaf("td", recovery == null ? "–" : NumberText.duration(recovery));
+    page.leaf("td", recovery == null ? "–" : Times.duration(recovery));
     page.open("td", "class", "links").link("files", "/files/" + address).text(" ");
     page.link("zip", "/archive/" + address + ".zip").close().close();
   }

@@ -100,6 +100,6 @@ class MetricsCollectorTest {
                 new Quantile(0.012, 0.008, 0.016),
                 new Quantile(8.192, 8.192, null)))
         .extracting(Quantile::toString)
-        .containsExactly("< 1.0 ms", "~12 ms", "> 8.2 s");
+        .containsExactly("< 1 ms", "~12 ms", "> 8.2 s");
   }
 }

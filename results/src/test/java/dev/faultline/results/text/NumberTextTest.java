@@ -30,22 +30,6 @@ class NumberTextTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 0 ms",
-    "40_000, 0.0 ms",
-    "9_940_000, 9.9 ms",
-    "14_400_000, 14 ms",
-    "999_400_000, 999 ms",
-    "999_600_000, 1.0 s",
-    "9_940_000_000, 9.9 s",
-    "59_400_000_000, 59 s",
-    "61_000_000_000, 1 min 1 s"
-  })
-  void formatsDurationsWithTwoOrThreeDigits(String nanos, String text) {
-    assertThat(NumberText.duration(Long.parseLong(nanos.replace("_", "")))).isEqualTo(text);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
     "0, 0 kB",
     "1400, 1.4 kB",
     "999600, 1.0 MB",

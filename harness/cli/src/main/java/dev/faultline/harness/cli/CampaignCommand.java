@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import static dev.faultline.workloads.Option.numberBetween;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.campaign.AcceptedFindings;
@@ -25,7 +26,6 @@ import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.Shard;
-import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -263,7 +263,7 @@ final class CampaignCommand extends FaultlineCommand {
     if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
       screen.note(
           "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"
-              .formatted(NumberText.duration(needed.toNanos())));
+              .formatted(Times.duration(needed.toNanos())));
     }
     return new Campaign(
         Campaign.VERSION,

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.campaign.CampaignRunner;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.events.RunListener;
@@ -54,7 +55,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
                     : ", " + campaign.outcomes().size() + " already done",
                 campaign.budgetNanos() == null
                     ? ""
-                    : ", time limit " + NumberText.duration(campaign.budgetNanos()),
+                    : ", time limit " + Times.duration(campaign.budgetNanos()),
                 campaign.seed(),
                 directory.path()));
   }

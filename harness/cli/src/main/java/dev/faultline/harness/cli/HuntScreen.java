@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -58,7 +59,7 @@ final class HuntScreen {
         (hasFinishedRun
                 ? "waiting for the next run to finish (%s)"
                 : "waiting for the first run, which also loads the programs (%s)")
-            .formatted(formatDuration(waited.toMillis())));
+            .formatted(Times.duration(waited.toNanos())));
   }
 
   private synchronized void showProgress(String line) {
@@ -125,16 +126,8 @@ final class HuntScreen {
     return "%s in %s: %s failed, %s inconclusive"
         .formatted(
             NumberText.count(totals.runs(), "run"),
-            formatDuration(totals.elapsedMillis()),
+            Times.duration(Duration.ofMillis(totals.elapsedMillis()).toNanos()),
             NumberText.count(totals.invalidRuns()),
             NumberText.count(totals.unknownRuns()));
-  }
-
-  /** Formats a duration, in hours and minutes if it is an hour or more. */
-  static String formatDuration(long millis) {
-    Duration time = Duration.ofMillis(millis);
-    return time.toHours() < 1
-        ? NumberText.duration(time.toNanos())
-        : NumberText.count(time.toHours()) + " h " + time.toMinutesPart() + " min";
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.doctor.Omission;
@@ -27,6 +28,7 @@ import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -195,7 +197,7 @@ record HuntSummary(
     return exitCode() == ExitCode.INVALID
         ? runs
             + " in "
-            + HuntScreen.formatDuration(totals().elapsedMillis())
+            + Times.duration(Duration.ofMillis(totals().elapsedMillis()).toNanos())
             + hunt.record().incompleteness().map(each -> "; " + each.description()).orElse("")
         : findings.stream()
             .map(Finding::summary)
@@ -365,7 +367,7 @@ record HuntSummary(
         "simulated: %s operations in %s (%sx real time)"
             .formatted(
                 NumberText.count(totals.operations()),
-                HuntScreen.formatDuration(totals.simulatedMillis()),
+                Times.duration(Duration.ofMillis(totals.simulatedMillis()).toNanos()),
                 NumberText.rounded(
                     (double) totals.simulatedMillis() / Math.max(1, totals.elapsedMillis()))));
     ExercisedCounts exercised = record.exercised();

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -129,10 +130,10 @@ final class ShrinkCommand extends FaultlineCommand {
       output.printLine(
           "  each attempt is a real run of up to %s, and each reduction gets %s%s; time limit %s"
               .formatted(
-                  NumberText.duration(finding.report().metadata().elapsed().toNanos()),
+                  Times.duration(finding.report().metadata().elapsed().toNanos()),
                   tries,
                   tries == 1 ? " attempt" : " attempts",
-                  NumberText.duration(maxDuration.toNanos())));
+                  Times.duration(maxDuration.toNanos())));
     }
     TimeLimit limit = new TimeLimit(maxDuration);
     Workers workers = Workers.perCore(output::note);

@@ -1,5 +1,6 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.results.explain.Message;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
@@ -31,8 +32,6 @@ record OperationTrace(
     Optional<Message> lastPeerMessage,
     List<DiskLog.Call> diskCalls,
     List<DiskLog.Call> unsynced) {
-
-  private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
    * Returns the trace of the operation invoked at history position {@code operation}; empty if no
@@ -124,7 +123,7 @@ record OperationTrace(
    */
   List<String> observations(boolean hasPeers, boolean hasDiskLog) {
     List<String> sentences = new ArrayList<>();
-    String elapsed = formatDuration(response.sentNanos() - readOrSentNanos(request));
+    String elapsed = Times.duration(response.sentNanos() - readOrSentNanos(request));
     sentences.add(
         responses == 1
             ? "%s responded %s after it read the request.".formatted(node(), elapsed)
@@ -145,7 +144,7 @@ record OperationTrace(
               "It had last heard from %s, %s before the request."
                   .formatted(
                       last.from(),
-                      formatDuration(readOrSentNanos(request) - readOrSentNanos(last)))));
+                      Times.duration(readOrSentNanos(request) - readOrSentNanos(last)))));
     }
     if (hasDiskLog) {
       sentences.add(describeSyncState());
@@ -177,9 +176,5 @@ record OperationTrace(
                 NumberText.count(messages.size(), "message"),
                 preposition,
                 ScreenText.joinWithAnd(messages.stream().map(peer).distinct().sorted().toList()));
-  }
-
-  private static String formatDuration(long nanos) {
-    return nanos < NANOS_PER_MILLI / 10 ? "less than 0.1 ms" : NumberText.duration(nanos);
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.explain;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.FaultSuppressor;
@@ -164,7 +165,7 @@ record SuspectedFault(String description, Branches without) {
   }
 
   static String describe(InjectedFault fault, long runClockNanos) {
-    String duration = NumberText.duration(fault.durationNanos());
+    String duration = Times.duration(fault.durationNanos());
     String link =
         MessageLog.displayName(fault.node()) + " to " + MessageLog.displayName(fault.subject());
     String description =

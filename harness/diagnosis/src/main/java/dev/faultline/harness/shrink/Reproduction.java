@@ -1,6 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -62,7 +63,7 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
             NumberText.count(scenario.cluster().nodes(), "node"),
             NumberText.count(scenario.load().concurrency(), "client"),
             NumberText.count(operations(), "operation"),
-            NumberText.duration(timeToFinding().toNanos()));
+            Times.duration(timeToFinding().toNanos()));
   }
 
   /** Returns the number of operations invoked before the finding was established. */

@@ -1,12 +1,12 @@
 package dev.faultline.harness.nemesis;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.CallInjector.Hit;
 import dev.faultline.nemeses.fault.ActiveFault;
-import dev.faultline.results.text.NumberText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,7 +100,7 @@ final class CallFaultInjector extends Injector {
           case FAIL -> "call from %s to %s failed".formatted(caller, callee);
           case DELAY ->
               "call from %s to %s delayed by %s"
-                  .formatted(caller, callee, NumberText.duration(callFault.delay().toNanos()));
+                  .formatted(caller, callee, Times.duration(callFault.delay().toNanos()));
           case CRASH -> "%s killed just before a call to %s".formatted(caller, callee);
         };
     step.setOutcome(

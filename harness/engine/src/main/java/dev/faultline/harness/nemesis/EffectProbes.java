@@ -1,6 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 import com.google.common.collect.Comparators;
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.DiskState;
@@ -10,7 +11,6 @@ import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.Symptom;
-import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -231,7 +231,7 @@ final class EffectProbes {
                 ? null
                 : roundTrip >= minDelay.toNanos()
                     ? ""
-                    : link + " answered after " + NumberText.duration(roundTrip));
+                    : link + " answered after " + Times.duration(roundTrip));
   }
 
   /** Returns a probe that looks for a failure, or for a stall if the fault stalls streams. */

@@ -1,12 +1,12 @@
 package dev.faultline.harness.nemesis;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.Symptom;
 import dev.faultline.nemeses.plan.EndCondition;
-import dev.faultline.results.text.NumberText;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ final class StateInjector extends Injector {
           step.addDetail(
               result.skewNanos() == 0
                   ? ""
-                  : "its links changed within " + NumberText.duration(result.skewNanos()));
+                  : "its links changed within " + Times.duration(result.skewNanos()));
           if (expiredBeforeApplied) {
             extendDuration();
           }

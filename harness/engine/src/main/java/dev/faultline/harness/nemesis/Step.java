@@ -1,5 +1,6 @@
 package dev.faultline.harness.nemesis;
 
+import dev.faultline.checkers.Times;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
@@ -7,7 +8,6 @@ import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
-import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -120,7 +120,7 @@ final class Step {
             cause -> {
               context.log.triggered(
                   definition.id(),
-                  (delay.isZero() ? "just" : NumberText.duration(delay.toNanos()))
+                  (delay.isZero() ? "just" : Times.duration(delay.toNanos()))
                       + " after "
                       + cause.describe());
               setTimer(delay, () -> begin(cause));
