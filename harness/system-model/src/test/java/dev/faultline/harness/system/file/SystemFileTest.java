@@ -95,9 +95,9 @@ class SystemFileTest {
   }
 
   @Test
-  void theFirstExampleOfTheManualIsUnderstood() throws Exception {
-    String page = Files.readString(Path.of("../../docs/how-to/java-driver.md"));
-    String example = page.split("```yaml\n|```", 3)[1];
+  void theExampleOfTheReadmeIsUnderstood() throws Exception {
+    String page = Files.readString(Path.of("../../README.md"));
+    String example = page.split("```yaml\n", 2)[1].split("```", 2)[0];
     assertThat(example.lines()).hasSizeLessThanOrEqualTo(10);
     assertThat(read(example).name()).isEqualTo("store");
   }
