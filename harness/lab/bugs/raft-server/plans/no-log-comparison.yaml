@@ -1,6 +1,6 @@
 # Nodes that have missed writes take part in elections.
 cluster: simulated
-seed: 1
+seed: 9
 nodes: 3
 workload: append
 rate: 100
