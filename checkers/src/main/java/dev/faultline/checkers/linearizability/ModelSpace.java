@@ -33,7 +33,7 @@ final class ModelSpace<S> implements StateSpace {
   /**
    * The next state's number, keyed by state number (high 32 bits) and call number (low 32 bits).
    */
-  private final LongIntHashMap transitions = new LongIntHashMap();
+  private final LongIntHashMap transitions = new LongIntHashMap(8, /* loadFactor= */ 0.5);
 
   ModelSpace(Model<S> model) {
     this.model = model;
@@ -154,8 +154,8 @@ final class ModelSpace<S> implements StateSpace {
 
   @Override
   public long memoryBytes() {
-    return (long) transitions.keys.length * (Long.BYTES + Integer.BYTES)
-        + states.size() * STATE_BYTES;
+    long slots = transitions.keys.length - 1L; // The last element is reserved for the key 0.
+    return slots * (Long.BYTES + Integer.BYTES) + states.size() * STATE_BYTES;
   }
 
   private int internState(S state) {

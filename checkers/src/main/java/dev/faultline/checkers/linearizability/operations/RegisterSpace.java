@@ -33,7 +33,7 @@ public final class RegisterSpace implements StateSpace {
    * The numbers of integer values. They have a primitive table because workloads write millions of
    * them.
    */
-  private final LongIntHashMap integers = new LongIntHashMap();
+  private final LongIntHashMap integers = new LongIntHashMap(8, /* loadFactor= */ 0.5);
 
   private final Map<Json, Integer> otherValues = new HashMap<>();
   private int valueCount;
@@ -41,7 +41,7 @@ public final class RegisterSpace implements StateSpace {
   /**
    * The number of each call, keyed by its required, excluded and written values packed into a long.
    */
-  private final LongIntHashMap calls = new LongIntHashMap();
+  private final LongIntHashMap calls = new LongIntHashMap(8, /* loadFactor= */ 0.5);
 
   private int[] requires = new int[INITIAL_CALL_CAPACITY];
   private int[] excludes = new int[INITIAL_CALL_CAPACITY];
@@ -166,7 +166,9 @@ public final class RegisterSpace implements StateSpace {
 
   @Override
   public long memoryBytes() {
-    return ((long) integers.keys.length + calls.keys.length) * (Long.BYTES + Integer.BYTES)
+    // The last element of each array is reserved for the key 0.
+    long slots = (integers.keys.length - 1L) + (calls.keys.length - 1L);
+    return slots * (Long.BYTES + Integer.BYTES)
         + otherValues.size() * VALUE_BYTES
         + 3L * requires.length * Integer.BYTES;
   }
