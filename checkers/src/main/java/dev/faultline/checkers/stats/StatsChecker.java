@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -57,14 +58,20 @@ public final class StatsChecker implements Checker {
   public static final String TRIGGERED_STEPS = "triggered";
 
   private final List<String> requestedFaults;
+  private final Function<History, List<Property>> service;
 
   /** Creates a checker that requires only the faults which the history lists as planned. */
   public StatsChecker() {
-    this(List.of());
+    this(List.of(), unused -> List.of());
   }
 
-  /** Creates a checker that also requires the plan to contain these kinds of fault. */
-  public StatsChecker(List<String> requestedFaults) {
+  /**
+   * Creates a checker that also requires the plan to contain these kinds of fault.
+   *
+   * @param service returns the properties of service that a history fails to show
+   */
+  public StatsChecker(List<String> requestedFaults, Function<History, List<Property>> service) {
+    this.service = service;
     this.requestedFaults = List.copyOf(requestedFaults);
   }
 
@@ -109,11 +116,12 @@ public final class StatsChecker implements Checker {
         new ArrayList<>(new LoadProperties(history, faults).all(usesTestCommands));
     if (!usesTestCommands) {
       properties.addAll(new OperationProperties(history, faults).all());
+      properties.addAll(service.apply(history));
     }
     properties.addAll(new FaultProperties(history, faults).all(requestedFaults));
     nemesisEvents(history, Property.EVENT_FUNCTION)
         .forEach(event -> properties.add(Property.of(history.value(event))));
-    // Recorded properties replace those derived from the operations.
+    // A later property replaces an earlier one with its name.
     Map<String, Property> byName = new LinkedHashMap<>();
     properties.forEach(property -> byName.put(property.name(), property));
     return List.copyOf(byName.values());

@@ -1,7 +1,7 @@
 package dev.faultline.harness.interpreter;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,8 @@ record Completion(Outcome outcome) {
   }
 
   private static Completion ofClientContractViolation(String message) {
-    return new Completion(new Outcome.Info(new OperationError(Defects.CODE, message, false)));
+    return new Completion(
+        new Outcome.Info(new OperationError(ClientErrors.DEFECT, message, false)));
   }
 
   boolean isIndeterminate() {

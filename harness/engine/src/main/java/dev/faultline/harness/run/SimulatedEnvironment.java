@@ -20,6 +20,7 @@ import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
+import dev.faultline.harness.simulation.ClusterWorkStats;
 import dev.faultline.harness.simulation.DiskSettings;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulationContext;
@@ -288,6 +289,20 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public void beforeClientsStart() {
     cluster.orElseThrow().startBackgroundFaults();
+  }
+
+  /**
+   * These faults strike messages between nodes, and syncs. They delay a single program only
+   * briefly, unless they cut its power, which the history stores.
+   */
+  @Override
+  public boolean hasBackgroundFaults() {
+    SimulatorFaultRates rates = faultRates();
+    ClusterWorkStats work = cluster().workStats();
+    return !rates.equals(rates.withDriftOnly())
+        && (simulator.runsPrograms()
+            ? cluster().nodes().size() > 1
+            : work.messages() + work.syncs() > 0);
   }
 
   @Override

@@ -42,7 +42,9 @@ record Behavior(
     WRITES_OF_ONE_KEY,
     NEW_KEYS,
     ONE_NODE,
-    EVERYTHING
+    EVERYTHING,
+    /** The writes of one value in five. */
+    SOME_ARGUMENTS
   }
 
   enum When {
@@ -54,7 +56,11 @@ record Behavior(
     /** From early in the run until a node restarts, as with a leak or a deadlock. */
     UNTIL_A_RESTART,
     /** Needs real processes, because the in-process simulator has no upgrades. */
-    AFTER_AN_UPGRADE
+    AFTER_AN_UPGRADE,
+    /** For eight seconds, in a run without faults. */
+    FOR_A_WHILE,
+    /** For two seconds, in a run without faults. That is harmless, like an election. */
+    FOR_A_MOMENT
   }
 
   /** Something unusual that a correct store may do. */
@@ -151,13 +157,34 @@ record Behavior(
           oddities,
           Connections.ORDINARY);
     }
+    if (!isUpgrade && seed % 10 == 8) {
+      return outageOrBadArguments(oddities, random);
+    }
     return new Behavior(
         what,
-        pick(Where.values(), random),
-        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 2)],
+        Where.values()[random.nextInt(Where.values().length - 1)],
+        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 4)],
         random.nextInt(6),
         oddities,
         Connections.choose(what, random));
+  }
+
+  private static Behavior outageOrBadArguments(Set<Oddity> oddities, RandomGenerator random) {
+    oddities.removeAll(Set.of(Oddity.LOAD_SHEDDING, Oddity.SELLS_OUT));
+    boolean isOutage = random.nextBoolean();
+    When[] periods =
+        isOutage
+            ? new When[] {When.FOR_A_WHILE, When.FOR_A_WHILE, When.FOR_A_MOMENT}
+            : new When[] {When.FROM_THE_START, When.AFTER_A_FAULT};
+    return new Behavior(
+        pick(new What[] {What.REFUSES, What.FAILS, What.HANGS}, random),
+        isOutage
+            ? pick(new Where[] {Where.ONE_OPERATION, Where.ONE_NODE, Where.EVERYTHING}, random)
+            : Where.SOME_ARGUMENTS,
+        pick(periods, random),
+        random.nextInt(6),
+        oddities,
+        Connections.ORDINARY);
   }
 
   /** Returns whether the nodes run for many seconds before the first of them is killed. */

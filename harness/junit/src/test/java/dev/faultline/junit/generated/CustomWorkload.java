@@ -14,12 +14,25 @@ import dev.faultline.workloads.register.RegisterWorkload;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The register workload with operations that Faultline does not know, like an application's. */
 public final class CustomWorkload implements Workload, WorkloadProvider {
-  private final Workload register =
-      new RegisterWorkload(2, 60, RegisterWorkload.Values.UNIQUE, 0, 2);
+  /** The name of the variant that writes the same few values again and again. */
+  static final String FEW_VALUES = "custom-few-values";
+
+  private final String name;
+  private final Workload register;
+
+  public CustomWorkload() {
+    this("custom", RegisterWorkload.Values.UNIQUE);
+  }
+
+  private CustomWorkload(String name, RegisterWorkload.Values values) {
+    this.name = name;
+    this.register = new RegisterWorkload(2, 60, values, 0, 2);
+  }
 
   record Custom(Operation inner) implements Operation.Other {
     @Override
@@ -59,7 +72,7 @@ public final class CustomWorkload implements Workload, WorkloadProvider {
 
   @Override
   public String name() {
-    return "custom";
+    return name;
   }
 
   @Override
@@ -84,6 +97,8 @@ public final class CustomWorkload implements Workload, WorkloadProvider {
 
   @Override
   public List<WorkloadFactory> workloads() {
-    return List.of(new WorkloadFactory(name(), "registers", List.of(), unused -> this));
+    return Stream.of(this, new CustomWorkload(FEW_VALUES, RegisterWorkload.Values.SMALL))
+        .map(each -> new WorkloadFactory(each.name, "registers", List.of(), unused -> each))
+        .toList();
   }
 }

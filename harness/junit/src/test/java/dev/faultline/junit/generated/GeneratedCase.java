@@ -69,8 +69,12 @@ final class GeneratedCase {
     this.seed = seed;
     this.directory = directory;
     this.random = new SplittableRandom(seed).split();
-    this.command = Command.choose(random);
     this.build = new Build(Behavior.of(seed, false));
+    boolean hasNoFaults =
+        List.of(When.FOR_A_WHILE, When.FOR_A_MOMENT).contains(build.behavior.when());
+    Command chosen = Command.choose(random);
+    // The bug whose fix is to be confirmed needs a fault.
+    this.command = hasNoFaults && chosen == Command.CONFIRM ? Command.ANALYZE : chosen;
     options.put("system", "generated");
     options.put("arguments", build.argument);
     options.put("cluster", "simulated");
@@ -96,6 +100,10 @@ final class GeneratedCase {
         options.put("final-restart", "true");
       }
     }
+    if (hasNoFaults) {
+      options.keySet().removeAll(List.of("every", "fault-duration"));
+      options.putAll(Map.of("faults", "none", "duration", "15s"));
+    }
     // Faultline cannot repeat a custom operation, so it does not judge such operations key by key.
     boolean isByKey =
         List.of(Where.ONE_KEY, Where.WRITES_OF_ONE_KEY, Where.NEW_KEYS)
@@ -112,6 +120,11 @@ final class GeneratedCase {
       }
       case 2 -> options.put("workload", "rules");
       default -> options.put("workload", "custom");
+    }
+    // An operation that cannot be repeated is judged by the arguments that recur.
+    if (build.behavior.where() == Where.SOME_ARGUMENTS && !options.containsValue("register")) {
+      options.remove("txn-length");
+      options.put("workload", CustomWorkload.FEW_VALUES);
     }
   }
 

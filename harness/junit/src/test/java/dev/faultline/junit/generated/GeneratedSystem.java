@@ -100,7 +100,15 @@ public final class GeneratedSystem implements SimulatedSystem {
         case UNTIL_A_RESTART ->
             !store.hasHadFault && nowNanos - firstSuccessNanos > Duration.ofSeconds(3).toNanos();
         case AFTER_AN_UPGRADE -> false;
+        case FOR_A_WHILE -> isInOutage(nowNanos, Duration.ofSeconds(8));
+        case FOR_A_MOMENT -> isInOutage(nowNanos, Duration.ofSeconds(2));
       };
+    }
+
+    private boolean isInOutage(long nowNanos, Duration length) {
+      long nanos = nowNanos - firstSuccessNanos;
+      long start = Duration.ofSeconds(2 + build.behavior.variant()).toNanos();
+      return nanos > start && nanos < start + length.toNanos();
     }
   }
 

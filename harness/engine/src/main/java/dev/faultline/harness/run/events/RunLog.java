@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.events;
 
+import dev.faultline.checkers.history.Event;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
@@ -26,6 +27,7 @@ public final class RunLog {
   private final Recorder history;
   private final RunState state = new RunState();
   private final Map<Class<?>, List<Consumer<RunEvent>>> viewsByType = new HashMap<>();
+  private final List<Consumer<Event>> historyViews = new ArrayList<>();
 
   public RunLog(Scheduler scheduler, Recorder history) {
     this.scheduler = scheduler;
@@ -48,6 +50,11 @@ public final class RunLog {
         .add(event -> view.accept(type.cast(event)));
   }
 
+  /** Passes all further events that the history stores to {@code view}, in their stored form. */
+  public void onStored(Consumer<Event> view) {
+    historyViews.add(view);
+  }
+
   /** Passes all further operations of the clients to {@code view} when they complete. */
   public void onCompleted(Consumer<FinishedOperation> view) {
     on(Completed.class, event -> view.accept(event.operation()));
@@ -59,7 +66,9 @@ public final class RunLog {
       return; // For example, a node that refuses its rollback very late may still be restarting.
     }
     if (event instanceof Stored stored) {
-      history.record(NemesisEvents.of(scheduler.nowNanos(), stored));
+      Event entry = NemesisEvents.of(scheduler.nowNanos(), stored);
+      history.record(entry);
+      historyViews.forEach(view -> view.accept(entry));
     }
     state.apply(scheduler.nowNanos(), event);
     viewsByType.getOrDefault(event.getClass(), List.of()).forEach(view -> view.accept(event));

@@ -2,7 +2,7 @@ package dev.faultline.harness.run.health;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.recovery.Excuse;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.system.blocking.BlockingClients;
@@ -44,7 +44,7 @@ final class DriverDiagnosis {
   }
 
   private void add(String node, String code) {
-    if (!code.equals(Defects.DRIVER_TIMEOUT_CODE)
+    if (!code.equals(ClientErrors.DRIVER_TIMEOUT)
         && !code.equals(BlockingClients.NOT_SENT_CODE)
         && !code.equals(OperationError.COMPARE_FAILED)) {
       errorNanos

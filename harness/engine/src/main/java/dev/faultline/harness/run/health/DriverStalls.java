@@ -2,7 +2,7 @@ package dev.faultline.harness.run.health;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.recovery.Excuse;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.workloads.client.Outcome;
 import java.util.ArrayDeque;
@@ -57,7 +57,7 @@ final class DriverStalls {
 
   private static Optional<Excuse> excuseFor(Deque<OperationError> errors) {
     List<OperationError> stalls =
-        errors.stream().filter(error -> error.code().equals(Defects.DRIVER_TIMEOUT_CODE)).toList();
+        errors.stream().filter(error -> error.code().equals(ClientErrors.DRIVER_TIMEOUT)).toList();
     return 2 * stalls.size() > errors.size()
         ? Optional.of(Excuse.Kind.CLIENT_BUG.because(stalls.getLast().message()))
         : Optional.empty();

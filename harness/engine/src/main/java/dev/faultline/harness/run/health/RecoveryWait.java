@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.recovery.LivenessJudge;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
@@ -525,7 +526,7 @@ public final class RecoveryWait {
 
   private ProbeResult failedProbeResult(Operation probe, ServiceLevel level, OperationError error) {
     return isSupported(probe) || probesByHealthCheckOnly()
-        ? new ProbeResult(probe, level, error.message(), Defects.isDefectCode(error.code()))
+        ? new ProbeResult(probe, level, error.message(), ClientErrors.isDefect(error.code()))
         : new ProbeResult(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
   }
 

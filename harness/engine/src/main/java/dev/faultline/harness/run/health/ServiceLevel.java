@@ -1,14 +1,13 @@
 package dev.faultline.harness.run.health;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.log.LogOperation;
 import dev.faultline.workloads.objects.QueueOperation;
 import dev.faultline.workloads.rules.NamedOperation;
-import java.util.regex.Pattern;
 
 /** The level of service that a node gives to clients, from the lowest to the highest. */
 public enum ServiceLevel {
@@ -20,12 +19,6 @@ public enum ServiceLevel {
   READS,
   /** The node executes writes. */
   WRITES;
-
-  /** Matches the error codes and exception names that mean no response. SQLSTATE 08 is one too. */
-  private static final Pattern NO_RESPONSE =
-      Pattern.compile(
-          "time-?out|connect|socket|eof|closed|deadline|no-answer|no-client|not-sent|unavailable|^08",
-          Pattern.CASE_INSENSITIVE);
 
   /** Returns the level that a success of {@code operation} shows. */
   static ServiceLevel requiredBy(Operation operation) {
@@ -48,14 +41,7 @@ public enum ServiceLevel {
   }
 
   private static ServiceLevel shownBy(OperationError error) {
-    return NO_RESPONSE.matcher(error.code()).find() || Defects.isDefectCode(error.code())
-        ? NONE
-        : RESPONDS;
-  }
-
-  /** Returns whether {@code error} came from a node, so that the connection to it works. */
-  public static boolean isResponse(OperationError error) {
-    return shownBy(error) != NONE;
+    return ClientErrors.isResponse(error) ? RESPONDS : NONE;
   }
 
   boolean isAtLeast(ServiceLevel other) {

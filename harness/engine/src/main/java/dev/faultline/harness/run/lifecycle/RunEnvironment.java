@@ -124,6 +124,13 @@ public interface RunEnvironment extends AutoCloseable {
   /** Called when the cluster is ready, just before the clients start. */
   void beforeClientsStart() throws IOException;
 
+  /**
+   * Returns whether the simulator may inject faults of its own, which the history does not store.
+   */
+  default boolean hasBackgroundFaults() {
+    return false;
+  }
+
   /** Stops the background faults of simulated programs for the rest of the run. Idempotent. */
   default void stopBackgroundFaults() {}
 

@@ -1,115 +1,75 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.checkers.faults.Phase;
-import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.run.events.RunEvent.ClientEvent;
-import dev.faultline.harness.run.events.RunEvent.Elected;
-import dev.faultline.harness.run.events.RunEvent.FaultStarted;
-import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
-import dev.faultline.harness.run.events.RunEvent.Recovered;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.service.OpenIntervals;
+import dev.faultline.checkers.service.ServiceEvents;
+import dev.faultline.checkers.service.ServiceView;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
-import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.lifecycle.PhaseRunner.RunPhase;
-import dev.faultline.harness.run.load.ClientLoad;
-import dev.faultline.harness.run.load.FinalReadHangs;
-import dev.faultline.harness.run.load.HangTracker;
-import dev.faultline.harness.run.load.OutageTracker;
-import dev.faultline.harness.run.load.OutageWait;
-import dev.faultline.harness.run.load.ServiceCheck;
-import dev.faultline.harness.run.load.ServiceTracker;
+import dev.faultline.harness.run.load.RestartDelay;
+import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Follows up on operations that fail although no fault explains it. Confined to the scheduler's
- * thread.
+ * Steers a run by its {@link ServiceView}: restarts wait for an open interval without success, and
+ * more requests follow the recovery. Confined to the scheduler's thread.
  */
 final class ServicePhases {
+  /** An overloaded machine explains an outage only if a request has recently taken this long. */
+  private static final long SLOW_REQUEST_NANOS = Duration.ofMillis(500).toNanos();
+
+  private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final RunContext run;
-  private final HangTracker hangs;
-  private final FinalReadHangs finalReadHangs;
-  private final OutageWait outageWait;
-  private final ServiceCheck check;
+  private final ServiceView view;
+  private final ServiceFollowUp followUp;
+  private final RestartDelay restartDelay;
   private boolean isCheckingBeforeRestart;
+  private long slowUntilNanos = Long.MIN_VALUE;
 
   ServicePhases(RunContext run) {
     this.run = run;
-    RunLog log = run.log;
-    Scheduler scheduler = run.scheduler;
-    Duration timeout = run.scenario.load().timeout();
-    Duration recoveryTimeout = run.scenario.recoveryTimeout();
-    ServiceTracker service = new ServiceTracker();
-    OutageTracker outages =
-        new OutageTracker(
-            service, () -> Math.max(run.nemesis.lastChangeNanos(), disturbedUntilNanos()));
-    hangs =
-        new HangTracker(timeout, ClientLoad.longTimeout(run.scenario), this::disturbedUntilNanos);
-    finalReadHangs =
-        new FinalReadHangs(scheduler, timeout, recoveryTimeout, this::disturbedUntilNanos);
-    outageWait =
-        new OutageWait(
-            scheduler,
-            outages,
+    this.view = new ServiceView(run.scenario.load().timeout().toNanos());
+    // The history does not store lost messages, which would otherwise cause needless follow-ups.
+    run.log.onStored(unused -> view.disturbedUntil(run.environment.messageFaultsUntilNanos()));
+    this.followUp = new ServiceFollowUp(run.log, view, run.scenario, this::isCancelled);
+    OpenIntervals open = new OpenIntervals(view);
+    this.restartDelay =
+        new RestartDelay(
+            open,
             run.trickle,
-            recoveryTimeout,
-            log,
+            run.scenario.recoveryTimeout(),
+            run.log,
             run.environment::stopBackgroundFaults);
-    check =
-        new ServiceCheck(
-            scheduler,
-            service,
-            run.cluster.roles().clientNodes(),
-            recoveryTimeout,
-            this::isCancelled,
-            run::record);
-    run.nemesis.gateRestarts(outageWait, FaultSettings.FINAL_RESTART.word());
+    run.nemesis.gateRestarts(restartDelay, FaultSettings.FINAL_RESTART.word());
     run.nemesis
         .restarts()
         .holdRollback(
-            service::hasServedSince, since -> service.isUndecided(since, scheduler.nowNanos()));
-
-    log.on(
-        ClientEvent.class,
-        client -> {
-          service.observe(client.event());
-          hangs.observe(client.event());
-        });
-    log.onCompleted(service::observe);
-    log.onCompleted(outages::observe);
-    log.onCompleted(hangs::observe);
-    log.onCompleted(finalReadHangs::observe);
-    log.on(
-        FaultStarted.class,
-        fault -> {
-          if (fault.isInjected()) {
-            service.faultsBegin();
-            hangs.disturbed(scheduler.nowNanos());
-          }
-        });
-    log.on(
-        Restarting.class,
-        event -> {
-          hangs.disturbed(scheduler.nowNanos());
-          service.restarting(event.node());
-          outages.restarting(event.node(), scheduler.nowNanos());
-        });
-    log.on(Elected.class, event -> hangs.disturbed(scheduler.nowNanos()));
-    log.on(Recovered.class, event -> service.recovered(scheduler.nowNanos()));
-    log.on(
-        PhaseBegan.class,
-        began -> {
-          if (began.phase().equals(Phase.FINAL)) {
-            finalReadHangs.begin();
-          }
-        });
+            open::hasServedSince, since -> open.isUndecided(since, run.scheduler.nowNanos()));
+    run.log.on(Restarting.class, event -> open.restarting(event.node(), run.scheduler.nowNanos()));
+    run.log.onCompleted(this::observeEnvironment);
   }
 
-  private long disturbedUntilNanos() {
-    return run.state.activeFaults().isEmpty()
-        ? run.environment.messageFaultsUntilNanos()
-        : run.scheduler.nowNanos();
+  /** During an outage, records that nothing explains it which the history cannot show. */
+  private void observeEnvironment(FinishedOperation finished) {
+    long now = finished.completedNanos();
+    if (now - finished.invokedNanos() > SLOW_REQUEST_NANOS) {
+      slowUntilNanos = now + RECENT_NANOS;
+    }
+    if (!finished.wasServed()
+        && view.hasUnconfirmedOutage()
+        && run.state.excuse().isEmpty()
+        && !run.environment.hasBackgroundFaults()
+        && (now > slowUntilNanos
+            || Excuse.ofMachine(0, Math.round(run.environment.loadPerProcessor())).isEmpty())) {
+      run.log.append(new Observed(ServiceEvents.CALM, Json.NULL));
+    }
   }
 
   private boolean isCancelled() {
@@ -120,12 +80,12 @@ final class ServicePhases {
 
   /** Returns a future that completes if the main phase must end, because an outage lasts. */
   CompletableFuture<?> lastingOutage() {
-    return outageWait.timedOut();
+    return restartDelay.timedOut();
   }
 
   /** Returns whether a restart could hide that requests hang. */
   boolean suspectsHangs() {
-    return hangs.raisesSuspicion();
+    return followUp.suspectsHangs();
   }
 
   /**
@@ -134,27 +94,21 @@ final class ServicePhases {
    */
   CompletionStage<?> checkBeforeRestart(RunPhase next) {
     isCheckingBeforeRestart = true;
-    return check
-        .checkHangs(run.load, hangs, run.state.mainStartNanos(), () -> {})
+    return followUp
+        .resumeForHangs(run.load, () -> {})
         .thenCompose(unused -> next.run())
-        .thenRun(() -> {
-          isCheckingBeforeRestart = false;
-          hangs.endCheck();
-        });
+        .thenRun(() -> isCheckingBeforeRestart = false);
   }
 
   /** Resumes the workload, which has ended, while operations hang or keep failing. */
   CompletionStage<?> continueWorkload() {
-    return check
-        .checkHangs(
-            run.load, hangs, run.state.mainStartNanos(), run.environment::stopBackgroundFaults)
-        .thenCompose(unused -> check.continueWorkload(run.load, run.trickle));
+    return followUp
+        .resumeForHangs(run.load, run.environment::stopBackgroundFaults)
+        .thenCompose(unused -> followUp.resumeForFailures(run.load, run.trickle));
   }
 
   /** Sends the requests again that still fail. */
   CompletionStage<?> repeatFailedRequests() {
-    return check
-        .checkFinalReads(finalReadHangs, run.longSource)
-        .thenCompose(unused -> check.repeatRequests(run.longSource));
+    return followUp.repeatRequests(run.longSource, run.cluster.roles().clientNodes());
   }
 }

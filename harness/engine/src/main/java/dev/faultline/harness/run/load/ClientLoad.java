@@ -1,7 +1,9 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.rules.RuleMonitor;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Interpreter;
@@ -26,6 +28,7 @@ import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -116,12 +119,12 @@ public final class ClientLoad {
     // leases and watches outlive a failure, and would be lost with their client.
     interpreter.reconnectAfter(finished ->
         usesLongTimeoutsOnly
-            && HangTracker.mayHaveHung(finished)
+            && isUnanswered(finished.outcome())
             && !(finished.operation() instanceof LockOperation.Renew)
             && !(finished.operation() instanceof PollWatches));
     interpreter.observe(finished -> {
       mayHaveSessions |=
-          !RepeatedRequest.supports(finished.operation())
+          !Repetition.supports(finished.operation())
               && !(finished.operation() instanceof NamedOperation);
       trickle.observe(finished);
       if (finalReads != null) {
@@ -140,6 +143,18 @@ public final class ClientLoad {
         observer.accept(finished);
       }
     });
+  }
+
+  private static boolean isUnanswered(Outcome outcome) {
+    return errorOf(outcome).filter(ClientErrors::isUnanswered).isPresent();
+  }
+
+  static Optional<OperationError> errorOf(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Ok unused -> Optional.empty();
+      case Outcome.Fail(OperationError error) -> Optional.of(error);
+      case Outcome.Info(OperationError error) -> Optional.of(error);
+    };
   }
 
   /** Returns a source of {@code clients}, whose own timeout is {@code timeout}. */
@@ -218,9 +233,7 @@ public final class ClientLoad {
 
   /** Leases, locks and watches must go on, and overwrite nothing. */
   private boolean isHeld(Operation operation) {
-    return holdsWrites.getAsBoolean()
-        && !operation.isReadOnly()
-        && RepeatedRequest.supports(operation);
+    return holdsWrites.getAsBoolean() && !operation.isReadOnly() && Repetition.supports(operation);
   }
 
   private void forwardEndOf(CompletionStage<?> operations) {

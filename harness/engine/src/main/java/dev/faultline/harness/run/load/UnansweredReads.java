@@ -17,7 +17,7 @@ final class UnansweredReads {
       wasRuleAnswered.merge(query.name(), succeeded, Boolean::logicalOr);
     }
     // Other read-only operations, such as polls, depend on the client's earlier operations.
-    if (RepeatedRequest.supports(operation) && operation.isReadOnly()) {
+    if (Repetition.supports(operation) && operation.isReadOnly()) {
       wasAnswered.merge(operation, succeeded, Boolean::logicalOr);
     }
   }

@@ -13,6 +13,7 @@ import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.checkers.service.ServiceRule;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.harness.Plugins;
@@ -38,7 +39,7 @@ public final class Checkers {
   public static List<Checker> generalCheckers(List<String> requestedFaults) {
     return List.of(
         new AssertionsChecker(),
-        new StatsChecker(requestedFaults),
+        new StatsChecker(requestedFaults, ServiceRule::judge),
         new RecoveryChecker(),
         new LogsChecker(),
         new ReplicaChecker());

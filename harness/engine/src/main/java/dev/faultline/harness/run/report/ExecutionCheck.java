@@ -14,7 +14,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.run.events.NemesisEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ public record ExecutionCheck(
   private static Property clients(History history) {
     for (int event = 0; event < history.size(); event++) {
       OperationError error = history.error(event);
-      if (error != null && error.code().equals(Defects.CODE)) {
+      if (error != null && error.code().equals(ClientErrors.DEFECT)) {
         return Property.notShown(
             RunProperties.CLIENTS, Cause.CLIENT, "a client broke its contract: " + error.message());
       }

@@ -6,14 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.service.ServiceView;
 import dev.faultline.harness.run.load.WaitingStore.Request;
 import dev.faultline.harness.run.load.WaitingStore.Workload;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
-import java.time.Duration;
+import dev.faultline.workloads.coordination.LockOperation;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that {@link HangCheck} tells dropped requests from those that wait for something. The
+ * Tests that the rule for service tells dropped requests from those that wait for something. The
  * system properties {@code waits.seed} and {@code waits.cases} select the stores.
  */
 @Tag("nightly")
@@ -73,8 +76,8 @@ class GeneratedWaitsTest {
   }
 
   private static final class Run {
-    private final HangTracker tracker =
-        new HangTracker(Duration.ofSeconds(1), Duration.ofSeconds(8), () -> -1);
+    private final ServiceView view = new ServiceView(SECOND);
+    private final Set<String> blocking = new LinkedHashSet<>();
     private final Map<Integer, Request> pending = new LinkedHashMap<>();
     private final Set<Request> dropped = new HashSet<>();
     private final String droppedClass;
@@ -96,12 +99,15 @@ class GeneratedWaitsTest {
       while (nowNanos < WORKLOAD_NANOS) {
         tick(SECOND);
       }
-      HangCheck check =
-          new HangCheck(tracker, clients, WORKLOAD_NANOS, nowNanos, Duration.ofMinutes(1));
-      while (check.needsWorkload(nowNanos)) {
-        tick(8 * SECOND);
-      }
-      return check.judge().isPresent();
+      return HangFollowUp.confirms(
+          view,
+          clients,
+          nowNanos,
+          List.copyOf(blocking),
+          () -> {
+            tick(8 * SECOND);
+            return nowNanos;
+          });
     }
 
     private void tick(long timeoutNanos) {
@@ -124,7 +130,10 @@ class GeneratedWaitsTest {
 
     private void invoke(Request request) {
       pending.put(request.client, request);
-      observe(request, EventType.INVOKE);
+      observe(request, EventType.INVOKE, request.operation.value(), null);
+      if (request.operation instanceof LockOperation.Acquire acquire && acquire.blocking()) {
+        blocking.add(acquire.f());
+      }
       boolean isSimpleTransaction =
           request.operation instanceof Operation.Transaction transaction
               && (transaction.isReadOnly() || transaction.operations().size() == 1);
@@ -143,24 +152,24 @@ class GeneratedWaitsTest {
             case Outcome.Ok unused -> EventType.OK;
             case Outcome.Fail unused -> EventType.FAIL;
             case Outcome.Info unused -> EventType.INFO;
-          });
-      tracker.observe(
-          new FinishedOperation(
-              "n1", "n1", request.operation, outcome, request.invokedNanos, nowNanos));
+          },
+          outcome instanceof Outcome.Ok ok ? ok.value() : request.operation.value(),
+          ClientLoad.errorOf(outcome).orElse(null));
     }
 
-    private void observe(Request request, EventType type) {
+    private void observe(
+        Request request, EventType type, Json value, @Nullable OperationError error) {
       Operation operation = request.operation;
-      tracker.observe(
+      view.add(
           new Event(
               nowNanos,
               request.client,
               type,
               operation.f(),
               operation.key(),
-              operation.value(),
+              value,
               "n1",
-              null,
+              error,
               null));
     }
   }

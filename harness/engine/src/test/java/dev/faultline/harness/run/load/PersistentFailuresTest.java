@@ -2,12 +2,16 @@ package dev.faultline.harness.run.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.checkers.service.FollowUp;
+import dev.faultline.checkers.service.ServiceView;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.coordination.LockOperation;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -63,28 +67,36 @@ class PersistentFailuresTest {
   }
 
   private static boolean isReported(Behavior behavior, SplittableRandom random) {
-    ServiceTracker tracker = new ServiceTracker();
+    ServiceView view = new ServiceView(Long.MAX_VALUE);
     long start = 100;
     for (int time = 0; time < start; time++) {
-      tracker.observe(acquire(NODES.get(time % NODES.size()), OK, time));
+      acquire(view, NODES.get(time % NODES.size()), OK, time);
     }
-    tracker.faultsBegin();
-    tracker.recovered(start);
-
-    PersistentFailures failures = new PersistentFailures(tracker, NODES, start);
+    view.add(nemesis(start, "start", "id", "f1"));
+    view.add(nemesis(start, "stop", "id", "f1"));
+    view.add(nemesis(start, "phase", "phase", "recovered"));
+    view.add(new FollowUp(start, FollowUp.Target.WORKLOAD, 300, 1, 8, List.of()).event());
     long end = start + random.nextInt(300, 1000);
     for (long time = start; time < end; time++) {
       String node =
           behavior == Behavior.ONLY_ONE_NODE_IS_USED
               ? "n1"
               : NODES.get(random.nextInt(NODES.size()));
-      tracker.observe(acquire(node, behavior.answer(node, random.nextInt(100)), time));
+      acquire(view, node, behavior.answer(node, random.nextInt(100)), time);
     }
-    return tracker.failing(start).stream().anyMatch(kind -> failures.judge(kind, end).isPresent());
+    return !view.lastingFailures().isEmpty();
   }
 
-  private static FinishedOperation acquire(String node, Outcome outcome, long nanos) {
-    return new FinishedOperation(
-        node, node, new LockOperation.Acquire("lock", 1, false), outcome, nanos, nanos + 1);
+  private static Event nemesis(long nanos, String f, String member, String text) {
+    Json value = new Json.Obj(Map.of(member, Json.of(text)));
+    return new Event(nanos, Event.NEMESIS, EventType.INFO, f, null, value, null, null, null);
+  }
+
+  private static void acquire(ServiceView view, String node, Outcome outcome, long nanos) {
+    Event request =
+        new Event(nanos, 0, EventType.INVOKE, "acquire", "lock", Json.NULL, node, null, null);
+    view.add(request);
+    view.add(
+        ClientLoad.errorOf(outcome).map(request::fail).orElse(request.ok(Json.NULL)).at(nanos + 1));
   }
 }

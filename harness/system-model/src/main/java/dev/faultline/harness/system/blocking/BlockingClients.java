@@ -1,6 +1,7 @@
 package dev.faultline.harness.system.blocking;
 
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.workloads.client.Client;
@@ -297,7 +298,7 @@ public final class BlockingClients<C> implements ClientFactory {
           waitingMethod
               .map(method ->
                   new OperationError(
-                      Defects.DRIVER_TIMEOUT_CODE,
+                      ClientErrors.DRIVER_TIMEOUT,
                       "the driver was waiting for a lock or a pool in " + method,
                       isDefinite))
               .orElse(new OperationError("timeout", "no answer in time", isDefinite)));
@@ -340,7 +341,7 @@ public final class BlockingClients<C> implements ClientFactory {
       boolean gatePassed = phase.get() == Phase.PAST_GATE;
       OperationError error =
           Defects.isInDriver(e, driver)
-              ? new OperationError(Defects.CODE, "the driver threw " + e, !gatePassed)
+              ? new OperationError(ClientErrors.DEFECT, "the driver threw " + e, !gatePassed)
               : adapter.error(e, gatePassed);
       C current = connection;
       if (current != null && adapter.reset(current)) {

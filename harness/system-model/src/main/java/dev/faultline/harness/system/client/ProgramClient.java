@@ -1,7 +1,7 @@
 package dev.faultline.harness.system.client;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.system.blocking.BlockingClients;
@@ -53,7 +53,7 @@ final class ProgramClient implements Client {
           ? send(connection, operation)
           : sendWhenReady(connection, operation);
     } catch (IOException e) {
-      return notSent(Defects.PROGRAM_DOWN_CODE, StageFailure.message(e));
+      return notSent(ClientErrors.PROGRAM_DOWN, StageFailure.message(e));
     }
   }
 
@@ -65,7 +65,7 @@ final class ProgramClient implements Client {
             starting.equals(connection) && starting.isReady()
                 ? send(starting, operation)
                 : notSent(
-                    Defects.PROGRAM_DOWN_CODE,
+                    ClientErrors.PROGRAM_DOWN,
                     failure == null
                         ? "the client program has ended"
                         : StageFailure.message(failure)))
@@ -81,7 +81,7 @@ final class ProgramClient implements Client {
             String code =
                 StageFailure.isTimeout(failure)
                     ? ErrorCode.TIMEOUT.label()
-                    : Defects.PROGRAM_DOWN_CODE;
+                    : ClientErrors.PROGRAM_DOWN;
             return BlockingClients.errorOutcome(
                 operation, new OperationError(code, StageFailure.message(failure), false));
           }

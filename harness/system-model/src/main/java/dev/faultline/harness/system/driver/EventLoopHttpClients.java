@@ -1,7 +1,7 @@
 package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -90,7 +90,8 @@ final class EventLoopHttpClients implements ClientFactory {
         return CompletableFuture.completedStage(new Outcome.Fail(HttpOperation.error(e, false)));
       } catch (RuntimeException e) {
         return CompletableFuture.completedStage(
-            new Outcome.Fail(new OperationError(Defects.CODE, "the driver threw " + e, true)));
+            new Outcome.Fail(
+                new OperationError(ClientErrors.DEFECT, "the driver threw " + e, true)));
       }
       return latestAttempt.start();
     }
@@ -162,7 +163,7 @@ final class EventLoopHttpClients implements ClientFactory {
       } catch (IllegalArgumentException e) { // A redirect or a captured value is invalid.
         fail(HttpOperation.error(e, true));
       } catch (RuntimeException e) {
-        fail(new OperationError(Defects.CODE, "the driver threw " + e, false));
+        fail(new OperationError(ClientErrors.DEFECT, "the driver threw " + e, false));
       }
     }
 

@@ -2,7 +2,7 @@ package dev.faultline.harness.system.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.loop.Defects;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.TlsFiles;
@@ -93,7 +93,7 @@ class ProgramClientTest {
     processes.get(1).reply("'type':'init_ok'");
     scheduler.runFor(TIMEOUT);
 
-    assertThat(Defects.isDefectCode(((Outcome.Fail) unsent.resultNow()).error().code())).isTrue();
+    assertThat(ClientErrors.isDefect(((Outcome.Fail) unsent.resultNow()).error().code())).isTrue();
     assertThat(processes.get(1).requests).isEqualTo(1);
     assertThat(processes.get(1).isKilled).isFalse();
   }

@@ -10,9 +10,9 @@ import com.sun.net.httpserver.HttpServer;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.RawServer;
 import dev.faultline.harness.system.SystemDriver;
@@ -653,7 +653,7 @@ class HttpDriverTest {
   void anOperationWithoutARequestIsADefect() throws Exception {
     file = FILE.replaceAll("  cas: .*\n", "");
     assertThat(error(perform(new Operation.CompareAndSet("x", 8, 9))).code())
-        .isEqualTo(Defects.CODE);
+        .isEqualTo(ClientErrors.DEFECT);
   }
 
   @Test

@@ -2,12 +2,13 @@ package dev.faultline.harness.run.load;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.service.Gap;
+import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.RestartGate;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.Trickle;
-import dev.faultline.harness.run.load.OutageTracker.Outage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,31 +20,31 @@ import java.util.concurrent.CompletionStage;
  * deadlock. If the outage lasts, the main phase ends without the restart, and the checks after
  * healing judge the cluster. Confined to the scheduler's thread.
  */
-public final class OutageWait implements RestartGate {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+public final class RestartDelay implements RestartGate {
+  /** The highest probability of a series of failures that is not put down to chance. */
+  private static final double SIGNIFICANCE = 1e-4;
 
   /** Elections and pauses for garbage collection are usually shorter. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(2);
 
   private final Scheduler scheduler;
-  private final OutageTracker tracker;
+  private final OpenIntervals open;
   private final Trickle trickle;
   private final Duration timeout;
   private final RunLog log;
   private final Runnable stopBackgroundFaults;
   private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
-  private final List<Outage> awaited = new ArrayList<>();
+  private final List<Gap> awaited = new ArrayList<>();
 
   /** Creates a gate that delays each restart by at most {@code timeout}. */
-  public OutageWait(
-      Scheduler scheduler,
-      OutageTracker tracker,
+  public RestartDelay(
+      OpenIntervals open,
       Trickle trickle,
       Duration timeout,
       RunLog log,
       Runnable stopBackgroundFaults) {
-    this.scheduler = scheduler;
-    this.tracker = tracker;
+    this.scheduler = log.scheduler();
+    this.open = open;
     this.trickle = trickle;
     this.timeout = timeout;
     this.log = log;
@@ -58,24 +59,24 @@ public final class OutageWait implements RestartGate {
   @Override
   public boolean isClosed(boolean isLast) {
     if (awaited.isEmpty()) {
-      tracker.ongoing().stream()
-          .filter(outage -> outage.wasMetSince(recentNanos()) && mustAwait(outage, isLast))
+      open.ofNodes().stream()
+          .filter(outage -> outage.hasFailedSince(recentNanos()) && mustAwait(outage, isLast))
           .forEach(awaited::add);
     }
     return isOutageOngoing();
   }
 
   /** A kill during the recovery from another fault finds bugs, so it usually does not wait. */
-  private boolean mustAwait(Outage outage, boolean isLast) {
+  private boolean mustAwait(Gap outage, boolean isLast) {
     return isLast
-        ? outage.isSpontaneous || outage.hasLasted(MIN_OUTAGE)
-        : !outage.wasRestarted && outage.hasLasted(outage.isSpontaneous ? MIN_OUTAGE : timeout);
+        ? outage.isSpontaneous() || outage.hasLasted(MIN_OUTAGE)
+        : !outage.wasRestarted() && outage.hasLasted(outage.isSpontaneous() ? MIN_OUTAGE : timeout);
   }
 
   /** Forgets the awaited outages that have ended, and all if the rest may be chance. */
   private boolean isOutageOngoing() {
-    awaited.retainAll(tracker.ongoing());
-    if (!OutageTracker.areSignificant(awaited) || log.state().excuse().isPresent()) {
+    awaited.retainAll(open.ofNodes());
+    if (Gap.chanceOf(awaited) >= SIGNIFICANCE || log.state().excuse().isPresent()) {
       awaited.clear();
     }
     return !awaited.isEmpty();
@@ -97,7 +98,7 @@ public final class OutageWait implements RestartGate {
   }
 
   private long recentNanos() {
-    return scheduler.nowNanos() - ServiceCheck.MAX_IDLE_TIME.toNanos();
+    return scheduler.nowNanos() - ServiceFollowUp.MAX_IDLE_TIME.toNanos();
   }
 
   private void poll(long startNanos, CompletableFuture<Boolean> isOpen) {
@@ -105,12 +106,12 @@ public final class OutageWait implements RestartGate {
     // The workload may have left the node or the operation, but a trickle does not show that.
     long sinceNanos =
         hasTime ? Math.min(startNanos, recentNanos()) : startNanos + timeout.toNanos() / 2;
-    awaited.removeIf(outage -> !outage.wasMetSince(sinceNanos));
+    awaited.removeIf(outage -> !outage.hasFailedSince(sinceNanos));
     if (!isOutageOngoing()) {
       trickle.endWait();
       isOpen.complete(true);
     } else if (hasTime) {
-      scheduler.after(POLL_INTERVAL.toNanos(), () -> poll(startNanos, isOpen));
+      scheduler.after(ServiceFollowUp.POLL_INTERVAL.toNanos(), () -> poll(startNanos, isOpen));
     } else {
       String reason =
           "the remaining faults were skipped, because %s kept failing with no fault active"

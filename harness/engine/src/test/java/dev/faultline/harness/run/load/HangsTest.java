@@ -6,20 +6,22 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.service.ClientErrors;
+import dev.faultline.checkers.service.ServiceView;
 import dev.faultline.harness.interpreter.FinishedOperation;
-import dev.faultline.harness.loop.Defects;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
-import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HangCheckTest {
+class HangsTest {
   private static final long SECOND = 1_000_000_000;
   private static final long TICK = SECOND / 100;
   private static final long NEVER = Long.MAX_VALUE;
@@ -32,8 +34,7 @@ class HangCheckTest {
   private int clients = 4;
   private long faultsEndNanos = -1;
   private long nowNanos;
-  private final HangTracker tracker =
-      new HangTracker(Duration.ofSeconds(1), Duration.ofSeconds(8), () -> faultsEndNanos);
+  private final ServiceView view = new ServiceView(SECOND);
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 12})
@@ -71,7 +72,7 @@ class HangCheckTest {
 
   @Test
   void aDriversOwnTimeoutsAreNotReported() {
-    errorCode = Defects.DRIVER_TIMEOUT_CODE;
+    errorCode = ClientErrors.DRIVER_TIMEOUT;
     assertThat(isReported(this::sometimesNever)).isFalse();
   }
 
@@ -83,11 +84,15 @@ class HangCheckTest {
     while (nowNanos < WORKLOAD) {
       tick(latencyNanos, SECOND);
     }
-    HangCheck check = new HangCheck(tracker, clients, WORKLOAD, nowNanos, Duration.ofMinutes(1));
-    while (check.needsWorkload(nowNanos)) {
-      tick(latencyNanos, 8 * SECOND);
-    }
-    return check.judge().isPresent();
+    return HangFollowUp.confirms(
+        view,
+        clients,
+        nowNanos,
+        List.of(),
+        () -> {
+          tick(latencyNanos, 8 * SECOND);
+          return nowNanos;
+        });
   }
 
   private void tick(LongSupplier latencyNanos, long timeoutNanos) {
@@ -102,18 +107,20 @@ class HangCheckTest {
         pending.put(
             client,
             new FinishedOperation("n1", "n1", operation, outcome, nowNanos, nowNanos + nanos));
-        observe(client, EventType.INVOKE);
+        observe(client, EventType.INVOKE, null);
       } else if (request.completedNanos() <= nowNanos) {
         pending.remove(client);
-        observe(client, request.wasServed() ? EventType.OK : EventType.INFO);
-        tracker.observe(request);
+        observe(
+            client,
+            request.wasServed() ? EventType.OK : EventType.INFO,
+            ClientLoad.errorOf(request.outcome()).orElse(null));
       }
     }
     nowNanos += TICK;
   }
 
-  private void observe(int client, EventType type) {
-    tracker.observe(
-        new Event(nowNanos, client, type, operation.f(), "k", Json.NULL, "n1", null, null));
+  private void observe(int client, EventType type, @Nullable OperationError error) {
+    view.disturbedUntil(faultsEndNanos);
+    view.add(new Event(nowNanos, client, type, operation.f(), "k", Json.NULL, "n1", error, null));
   }
 }

@@ -1,0 +1,135 @@
+package dev.faultline.checkers.service;
+
+import dev.faultline.checkers.Observations;
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.coordination.LockFunctions;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.stats.Rejections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A completed request.
+ *
+ * @param kind as defined by {@link OutcomeCounts#kindOf}
+ * @param node the node to which the client sent it
+ * @param error null if it succeeded
+ */
+public record Attempt(
+    Event invocation,
+    String kind,
+    String node,
+    Json result,
+    @Nullable OperationError error,
+    long completedNanos) {
+
+  /** Conflicts, held locks and rate limits, which the load itself causes. */
+  private static final Set<String> CONTENTION_CODES =
+      Set.of("conflict", "40001", "40P01", LockFunctions.TAKEN, "http-429");
+
+  private static final Set<String> READ_ONLY_KINDS =
+      Set.of("read-only txn", LockFunctions.RENEW, LockFunctions.OBSERVE);
+
+  /** Returns the attempt that began with {@code invocation}. */
+  public static Attempt of(
+      Event invocation, Json result, @Nullable OperationError error, long completedNanos) {
+    return new Attempt(
+        invocation,
+        OutcomeCounts.kindOf(invocation.f(), invocation.value()),
+        Objects.requireNonNullElse(invocation.node(), ""),
+        result,
+        error,
+        completedNanos);
+  }
+
+  static boolean isReadOnly(String kind) {
+    return READ_ONLY_KINDS.contains(kind) || Observations.isRead(kind);
+  }
+
+  public long invokedNanos() {
+    return invocation.timeNanos();
+  }
+
+  public long latencyNanos() {
+    return completedNanos - invokedNanos();
+  }
+
+  /** Returns the code of the error; empty if it succeeded. */
+  String code() {
+    return error == null ? "" : error.code();
+  }
+
+  /** Returns whether it ended with an error that is not a legitimate rejection. */
+  boolean isFailure() {
+    // An application's own operation has named arguments and no key.
+    return error != null
+        && !Rejections.includes(
+            error, invocation.key() == null && invocation.value() instanceof Json.Obj);
+  }
+
+  /** A failed comparison does not show whether a matching one would succeed. */
+  boolean isFailedComparison() {
+    return code().equals(OperationError.COMPARE_FAILED);
+  }
+
+  boolean metContention() {
+    return CONTENTION_CODES.contains(code());
+  }
+
+  boolean foundLockHeld() {
+    return code().equals(LockFunctions.TAKEN);
+  }
+
+  /** Returns whether the node did not respond, although the client worked. */
+  public boolean isUnanswered() {
+    return error != null && ClientErrors.isUnanswered(error);
+  }
+
+  boolean isTransaction() {
+    return invocation.f().equals("txn");
+  }
+
+  /** Returns its key or, for a transaction, the keys that it writes. */
+  List<String> keys() {
+    return isTransaction() ? stepKeys(invocation, true) : listOf(invocation.key());
+  }
+
+  /** Returns its arguments other than keys, each as {@code name=value}. */
+  List<String> values() {
+    List<String> values = new ArrayList<>();
+    if (invocation.value() instanceof Json.Obj(Map<String, Json> members)) {
+      members.forEach((name, value) -> values.add(name + "=" + JsonWriter.toString(value)));
+    } else if (!isTransaction() && !invocation.value().equals(Json.NULL)) {
+      values.add("value=" + JsonWriter.toString(invocation.value()));
+    }
+    return values;
+  }
+
+  /** Returns the keys in the steps of {@code invocation}, or else its own key. */
+  static List<String> stepKeys(Event invocation, boolean isWrittenOnly) {
+    List<String> keys = new ArrayList<>(listOf(invocation.key()));
+    for (Json step : Members.elements(invocation.value())) {
+      List<Json> parts = Members.elements(step);
+      if (parts.size() > 1
+          && parts.get(0) instanceof Json.Text(String verb)
+          && parts.get(1) instanceof Json.Text(String key)
+          && !(isWrittenOnly && (verb.equals("r") || verb.equals("range")))
+          && !keys.contains(key)) {
+        keys.add(key);
+      }
+    }
+    return keys;
+  }
+
+  private static List<String> listOf(@Nullable String key) {
+    return key == null ? List.of() : List.of(key);
+  }
+}

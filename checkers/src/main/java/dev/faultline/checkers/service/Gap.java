@@ -1,0 +1,92 @@
+package dev.faultline.checkers.service;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An interval in which a {@link Subject} had no success. It counts only the failures that no fault
+ * overlapped. Not thread-safe.
+ */
+public final class Gap {
+  /** Elections and pauses for garbage collection are shorter. */
+  static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
+
+  /** A system may still react to a fault for this long, even though it has served again. */
+  private static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** A longer time between two failures shows nothing: the machine may have been suspended. */
+  private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
+
+  final Subject subject;
+  final long startNanos;
+  int failures;
+  Attempt lastFailure;
+
+  /** The time for which it failed before the next fault; 0 if it began during a recovery. */
+  long unexcusedNanos;
+
+  /** Whether the run has recorded that its environment does not explain the outage. */
+  boolean isConfirmed;
+
+  boolean wasRestarted;
+
+  /** The time from the last fault to the last success; negative if there was none since. */
+  private final long calmNanos;
+
+  Gap(Subject subject, Attempt firstFailure, long calmNanos) {
+    this.subject = subject;
+    this.startNanos = firstFailure.invokedNanos();
+    this.lastFailure = firstFailure;
+    this.calmNanos = calmNanos;
+  }
+
+  void add(Attempt failure, boolean isUnexcused) {
+    if (isUnexcused && calmNanos >= SETTLING_NANOS) {
+      unexcusedNanos +=
+          Math.min(MAX_STEP_NANOS, failure.completedNanos() - lastFailure.completedNanos());
+    }
+    failures++;
+    lastFailure = failure;
+  }
+
+  boolean isOutage() {
+    return unexcusedNanos >= MIN_OUTAGE.toNanos();
+  }
+
+  boolean overlaps(Gap other) {
+    return startNanos <= other.lastFailure.completedNanos()
+        && other.startNanos <= lastFailure.completedNanos();
+  }
+
+  /** Returns whether the subject had served after the last fault, so that it is not recovering. */
+  public boolean isSpontaneous() {
+    return calmNanos >= 0;
+  }
+
+  /** Returns whether its node has restarted since it began. */
+  public boolean wasRestarted() {
+    return wasRestarted;
+  }
+
+  /** Returns whether a request has failed since {@code nanos}. */
+  public boolean hasFailedSince(long nanos) {
+    return lastFailure.completedNanos() >= nanos;
+  }
+
+  /** Returns whether {@code duration} lies between its first failure and its last. */
+  public boolean hasLasted(Duration duration) {
+    return lastFailure.completedNanos() - startNanos >= duration.toNanos();
+  }
+
+  /** Returns the probability that a system which merely sheds load has all these gaps. */
+  public static double chanceOf(List<Gap> gaps) {
+    return gaps.stream()
+        .mapToDouble(gap -> StrictMath.pow(gap.subject.failureRateOutside(gap), gap.failures))
+        .reduce(1, (a, b) -> a * b);
+  }
+
+  @Override
+  public String toString() {
+    return subject.toString();
+  }
+}

@@ -1,0 +1,158 @@
+package dev.faultline.checkers.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Property;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Generates the histories of shops that either work or are broken by construction. */
+class ServiceRuleTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final long TICK = SECOND / 50;
+
+  /** What happens in the eight seconds from the tenth on, unless it says otherwise. */
+  enum Story {
+    OUTAGE("order through n"),
+    OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
+    ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
+    ELECTION(null),
+    OUTAGE_DURING_A_FAULT(null),
+    SLOW_RECOVERY(null),
+    RELAPSE_SOON_AFTER_A_FAULT(null),
+    OUTAGE_ON_A_BUSY_MACHINE(null),
+    SUSPENDED_MACHINE(null),
+    NEW_LEADER(null),
+    LOAD_SHEDDING(null),
+    SOLD_OUT(null);
+
+    final @Nullable String report;
+
+    Story(@Nullable String report) {
+      this.report = report;
+    }
+
+    boolean fails(double second, int node, int item, SplittableRandom random) {
+      boolean isInPeriod = second >= 10 && second < 18;
+      return switch (this) {
+        case OUTAGE, OUTAGE_DURING_A_FAULT, OUTAGE_ON_A_BUSY_MACHINE, SOLD_OUT -> isInPeriod;
+        case OUTAGE_OF_ONE_NODE -> isInPeriod && node == 2;
+        case ONE_ITEM_ALWAYS_FAILS -> item == 3;
+        case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
+        case SLOW_RECOVERY -> second >= 8 && second < 25;
+        case RELAPSE_SOON_AFTER_A_FAULT -> isInPeriod;
+        case NEW_LEADER -> node != (second < 10 ? 1 : 2);
+        case LOAD_SHEDDING -> random.nextInt(10) > 0;
+      };
+    }
+
+    /** Returns the second in which the fault that starts in the eighth stops; 0 without a fault. */
+    int faultEnd() {
+      return switch (this) {
+        case OUTAGE_DURING_A_FAULT -> 18;
+        case SLOW_RECOVERY, RELAPSE_SOON_AFTER_A_FAULT -> 9;
+        default -> 0;
+      };
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyUnexcusedIntervalsAreReported(Story story) {
+    for (long seed = 0; seed < 10; seed++) {
+      List<Property> found = ServiceRule.judge(historyOf(story, seed).build());
+
+      if (story.report == null) {
+        assertThat(found).as("seed %d", seed).isEmpty();
+      } else {
+        assertThat(found).as("seed %d", seed).hasSize(1);
+        assertThat(found.getFirst().name()).isEqualTo("order succeeds without faults");
+        assertThat(found.getFirst().detail()).contains(story.report, "http-500");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 10", "true, 50", "false, 10", "false, 50", "false, 90"})
+  void rareValuesThatFailAgainAreToldFromChance(boolean dependsOnAmount, int failingPercent) {
+    for (long seed = 0; seed < 10; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      HistoryBuilder history = new HistoryBuilder();
+      for (long now = 0; now < 50 * SECOND; now += TICK) {
+        int amount = random.nextInt(1_000);
+        Json value = new Json.Obj(Map.of("amount", Json.of(amount)));
+        Event pay = new Event(now, 0, EventType.INVOKE, "pay", null, value, "n1", null, null);
+        boolean fails = (dependsOnAmount ? amount : random.nextInt(1_000)) < 10 * failingPercent;
+        history.append(pay);
+        history.append(fails ? pay.fail(new OperationError("http-500", "", true)) : pay.ok(value));
+      }
+      Event start =
+          new FollowUp(20 * SECOND, FollowUp.Target.WORKLOAD, 30 * SECOND, 1, 8, List.of()).event();
+      history.append(nemesis(50 * SECOND, start.f(), ServiceEvents.storedAt(start, 50 * SECOND)));
+
+      assertThat(ServiceRule.judge(history.build()))
+          .as("seed %d", seed)
+          .filteredOn(found -> found.detail().contains("pay with amount="))
+          .hasSize(dependsOnAmount ? 1 : 0);
+    }
+  }
+
+  @Test
+  void aRepetitionThatWasStoredLateIsJudgedFromItsStart() {
+    HistoryBuilder history = new HistoryBuilder();
+    Event start = new FollowUp(0, FollowUp.Target.REQUEST, 20 * SECOND, 1, 8, List.of()).event();
+    history.append(nemesis(8 * SECOND, start.f(), ServiceEvents.storedAt(start, 8 * SECOND)));
+    for (long second = 8; second <= 10; second++) {
+      Event write = new Event(0, 0, EventType.INVOKE, "write", "k", Json.of(1), "n1", null, null);
+      OperationError error = new OperationError("http-500", "", false);
+      history.append(ServiceEvents.retry(Attempt.of(write, Json.NULL, error, second * SECOND)));
+    }
+
+    assertThat(ServiceRule.judge(history.build()))
+        .singleElement()
+        .satisfies(found -> assertThat(found.name()).isEqualTo("write succeeds after healing"));
+  }
+
+  private static HistoryBuilder historyOf(Story story, long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    HistoryBuilder history = new HistoryBuilder();
+    Json fault = new Json.Obj(Map.of("id", Json.of("f1")));
+    OperationError error =
+        story == Story.SOLD_OUT
+            ? new OperationError("http-409", "", true)
+            : new OperationError("http-500", "", true);
+    for (long tick = 0; tick < 30 * SECOND; tick += TICK) {
+      long now = story == Story.SUSPENDED_MACHINE && tick > 11 * SECOND ? tick + 20 * SECOND : tick;
+      if (story.faultEnd() > 0 && (tick == 8 * SECOND || tick == story.faultEnd() * SECOND)) {
+        history.append(nemesis(now, tick == 8 * SECOND ? "start" : "stop", fault));
+      }
+      if (story != Story.OUTAGE_ON_A_BUSY_MACHINE && tick % SECOND == 0) {
+        history.append(nemesis(now, ServiceEvents.CALM, Json.NULL));
+      }
+      int node = random.nextInt(1, 4);
+      int item = random.nextInt(10);
+      Json value = new Json.Obj(Map.of("id", Json.of(tick))).with("item", Json.of(item));
+      Event order =
+          new Event(now, 0, EventType.INVOKE, "order", null, value, "n" + node, null, null);
+      boolean fails = story.fails((double) tick / SECOND, node, item, random);
+      history.append(order);
+      history.append((fails ? order.fail(error) : order.ok(value)).at(now + 1));
+    }
+    return history;
+  }
+
+  private static Event nemesis(long nanos, String f, Json value) {
+    return new Event(nanos, Event.NEMESIS, EventType.INFO, f, null, value, null, null, null);
+  }
+}

@@ -1,0 +1,287 @@
+package dev.faultline.harness.run.load;
+
+import com.google.common.collect.MapMaker;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.service.Attempt;
+import dev.faultline.checkers.service.FollowUp;
+import dev.faultline.checkers.service.FollowUp.Target;
+import dev.faultline.checkers.service.Hangs;
+import dev.faultline.checkers.service.OpenIntervals;
+import dev.faultline.checkers.service.ServiceEvents;
+import dev.faultline.checkers.service.ServiceView;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.events.RunEvent.Observed;
+import dev.faultline.harness.run.events.RunLog;
+import dev.faultline.harness.run.health.Trickle;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.commands.CommandsWorkload;
+import dev.faultline.workloads.coordination.LockOperation;
+import dev.faultline.workloads.revisions.PollWatches;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Sends more requests to a recovered cluster where an interval without success is still open. It
+ * only records them; the rule for service draws the conclusions from the history.
+ *
+ * <p>Operations on keys are {@linkplain Repetition sent again}. Others may depend on a session or
+ * must not be duplicated, so the workload continues instead. Confined to the scheduler's thread.
+ */
+public final class ServiceFollowUp {
+  static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** The workload is not continued for a request that it has not attempted for this long. */
+  static final Duration MAX_IDLE_TIME = Duration.ofSeconds(15);
+
+  private static final int MAX_REPEATED_REQUESTS = 32;
+  private static final int MIN_SUSPECTED_HANGS = 2;
+
+  /** So many of the mean intervals between the suspects, without a hang, refute the suspicion. */
+  static final int QUIET_INTERVALS = 8;
+
+  final Scheduler scheduler;
+  final ServiceView view;
+  final Duration limit;
+  private final RunLog log;
+  private final OpenIntervals open;
+  private final Duration shortTimeout;
+  private final Duration longTimeout;
+  private final BooleanSupplier isCancelled;
+
+  /** The operations of the attempts that the view still refers to and that can be sent again. */
+  private final Map<Attempt, Operation> repeatable = new MapMaker().weakKeys().makeMap();
+
+  private final Set<String> blockingFunctions = new LinkedHashSet<>();
+
+  /** The events of the current follow-up, until it matters. Healthy histories have none. */
+  private final List<Event> unstored = new ArrayList<>();
+
+  private Optional<Attempt> latest = Optional.empty();
+  private boolean isStoring;
+  private boolean hasWorkloadEnded;
+  private long startNanos;
+
+  /** Creates a follow-up, and keeps {@code view} up to date with {@code log}. */
+  public ServiceFollowUp(
+      RunLog log, ServiceView view, Scenario scenario, BooleanSupplier isCancelled) {
+    this.log = log;
+    this.scheduler = log.scheduler();
+    this.view = view;
+    this.open = new OpenIntervals(view);
+    this.limit = scenario.recoveryTimeout();
+    this.shortTimeout = scenario.load().timeout();
+    this.longTimeout = ClientLoad.longTimeout(scenario);
+    this.isCancelled = isCancelled;
+    // Test commands report their own failures.
+    boolean hasClients = !CommandsWorkload.runsCommands(scenario.workload());
+    log.onStored(event -> {
+      if (hasClients && !ServiceEvents.isOfFollowUp(event)) {
+        latest = view.add(event);
+      }
+    });
+    log.onCompleted(this::observe);
+  }
+
+  private void observe(FinishedOperation finished) {
+    Operation operation = finished.operation();
+    if (Repetition.supports(operation) && (!finished.wasServed() || hasWorkloadEnded)) {
+      latest.ifPresent(attempt -> repeatable.put(attempt, operation));
+    }
+    if (asksToWait(operation) && blockingFunctions.add(operation.f())) {
+      view.declareBlocking(operation.f());
+    }
+  }
+
+  private boolean asksToWait(Operation operation) {
+    return switch (operation) {
+      case LockOperation.Acquire acquire -> acquire.blocking();
+      case LockOperation.FencedAcquire acquire -> acquire.blocking();
+      case LockOperation.Campaign unused -> true;
+      case LockOperation.TakeOver unused -> true;
+      case PollWatches poll -> poll.duration().compareTo(shortTimeout.dividedBy(2)) > 0;
+      default -> operation.isClusterWide();
+    };
+  }
+
+  /** Returns whether healthy nodes seem to leave requests unanswered. */
+  public boolean suspectsHangs() {
+    return view.hangs().suspects(longTimeout) >= MIN_SUSPECTED_HANGS;
+  }
+
+  /**
+   * Resumes {@code load}, which has ended, while requests may be hanging. The load is not reduced,
+   * because a hang may need as many requests as before.
+   */
+  public CompletionStage<?> resumeForHangs(ClientLoad load, Runnable stopBackgroundFaults) {
+    if (isOver() || !suspectsHangs()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long workloadNanos = scheduler.nowNanos() - log.state().mainStartNanos();
+    // Clients that start together may also hang together, after one interval for each of them.
+    long intervals = Math.max(QUIET_INTERVALS, 2L * load.concurrency());
+    long quietNanos =
+        Math.min(
+            workloadNanos * 3 / 2, workloadNanos / view.hangs().suspects(longTimeout) * intervals);
+    stopBackgroundFaults.run();
+    begin(Target.HANGS);
+    load.setLongTimeoutsOnly(true);
+    return resumeWhile(load, () -> view.hangs().isUndecided(scheduler.nowNanos(), quietNanos))
+        .thenRun(() -> load.setLongTimeoutsOnly(false))
+        .thenRun(this::storeIfConclusive);
+  }
+
+  /** Resumes {@code load}, which has ended, while requests that cannot be sent again fail. */
+  public CompletionStage<?> resumeForFailures(ClientLoad load, Trickle trickle) {
+    hasWorkloadEnded = true;
+    startNanos = scheduler.nowNanos();
+    if (isOver()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Full load gives a rare operation many attempts. The later trickle rules out overload.
+    trickle.awaitService(startNanos + limit.toNanos() / 3, limit);
+    begin(Target.WORKLOAD);
+    return resumeWhileFailing(load).thenRun(trickle::endWait).thenRun(this::storeIfConclusive);
+  }
+
+  private CompletionStage<?> resumeWhileFailing(ClientLoad load) {
+    if (isCancelled() || !needsWorkload()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long resumedNanos = scheduler.nowNanos();
+    // The last operations may fail again, unless the workload has run out of them.
+    return resumeWhile(load, this::needsWorkload)
+        .thenCompose(unused ->
+            scheduler.nowNanos() - resumedNanos < POLL_INTERVAL.toNanos()
+                ? CompletableFuture.completedFuture(null)
+                : resumeWhileFailing(load));
+  }
+
+  private boolean needsWorkload() {
+    long now = scheduler.nowNanos();
+    return now - startNanos < limit.toNanos()
+        && open.underLoad(startNanos).stream()
+            .anyMatch(failure ->
+                !repeatable.containsKey(failure)
+                    && now - Math.max(startNanos, failure.completedNanos())
+                        < MAX_IDLE_TIME.toNanos());
+  }
+
+  private CompletionStage<?> resumeWhile(ClientLoad load, BooleanSupplier isNeeded) {
+    CompletableFuture<?> ended = load.resume().toCompletableFuture();
+    poll(load, isNeeded, ended);
+    return ended;
+  }
+
+  private void poll(ClientLoad load, BooleanSupplier isNeeded, CompletableFuture<?> ended) {
+    scheduler.after(
+        POLL_INTERVAL.toNanos(),
+        () -> {
+          if (ended.isDone()) {
+            return; // The workload has run out of operations.
+          }
+          if (!isCancelled.getAsBoolean() && isNeeded.getAsBoolean()) {
+            poll(load, isNeeded, ended);
+          } else {
+            var unused = load.end();
+          }
+        });
+  }
+
+  /**
+   * Sends the final reads again that hung, and then the requests that last failed, up to the first
+   * that keeps failing. They change data, so they must follow all checks of it.
+   */
+  public CompletionStage<?> repeatRequests(ClientSource clients, List<String> nodes) {
+    Optional<Hangs.Reads> reads = view.hangs().suspectReads(MIN_SUSPECTED_HANGS);
+    Operation served = reads.map(each -> repeatable.get(each.served())).orElse(null);
+    Operation unanswered = reads.map(each -> repeatable.get(each.unanswered())).orElse(null);
+    CompletionStage<?> probe =
+        served == null || unanswered == null || isOver()
+            ? CompletableFuture.completedFuture(null)
+            : new Repetition(this, clients, Target.HANGS).probe(reads.get(), served, unanswered);
+    return probe.thenCompose(unused ->
+        repeat(
+            Stream.concat(
+                    open.ofKinds(startNanos).stream().map(each -> Map.entry(each, Target.KIND)),
+                    open.ofArguments().stream().map(each -> Map.entry(each, Target.REQUEST)))
+                .filter(each -> repeatable.containsKey(each.getKey()))
+                .limit(MAX_REPEATED_REQUESTS)
+                .iterator(),
+            clients,
+            nodes,
+            scheduler.nowNanos() + limit.toNanos()));
+  }
+
+  private CompletionStage<?> repeat(
+      Iterator<Map.Entry<Attempt, Target>> failures,
+      ClientSource clients,
+      List<String> nodes,
+      long deadlineNanos) {
+    if (!failures.hasNext() || scheduler.nowNanos() > deadlineNanos || isOver()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Map.Entry<Attempt, Target> next = failures.next();
+    return new Repetition(this, clients, next.getValue())
+        .repeat(next.getKey(), Objects.requireNonNull(repeatable.get(next.getKey())), nodes)
+        .thenCompose(unused -> repeat(failures, clients, nodes, deadlineNanos));
+  }
+
+  private boolean isOver() {
+    return isCancelled() || !view.lastingFailures().isEmpty();
+  }
+
+  boolean isCancelled() {
+    return isCancelled.getAsBoolean();
+  }
+
+  void begin(Target target) {
+    unstored.clear();
+    isStoring = false;
+    record(
+        new FollowUp(
+                scheduler.nowNanos(),
+                target,
+                limit.toNanos(),
+                shortTimeout.toNanos(),
+                longTimeout.toNanos(),
+                List.copyOf(blockingFunctions))
+            .event(),
+        false);
+  }
+
+  void record(Event event, boolean mustStore) {
+    var unused = view.add(event);
+    unstored.add(event);
+    if (isStoring || mustStore) {
+      store();
+    }
+  }
+
+  private void storeIfConclusive() {
+    if (!view.lastingFailures().isEmpty()) {
+      store();
+    }
+  }
+
+  private void store() {
+    isStoring = true;
+    for (Event each : unstored) {
+      log.append(new Observed(each.f(), ServiceEvents.storedAt(each, scheduler.nowNanos())));
+    }
+    unstored.clear();
+  }
+}
