@@ -47,6 +47,10 @@
     </dependency>
     <dependency>
       <groupId>dev.faultline</groupId>
+      <artifactId>faultline-clusters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
       <artifactId>faultline-simulation</artifactId>
     </dependency>
     <dependency>

@@ -1,13 +1,13 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.cli.DoctorCommand.Level;
-import dev.faultline.harness.cli.DoctorCommand.RequirementStatus;
+import dev.faultline.harness.doctor.MachineCheck.Level;
+import dev.faultline.harness.doctor.MachineCheck.RequirementStatus;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DoctorCommandTest {
+class MachineCheckTest {
 
   /**
    * What is released runs on Java 21 and later; only unmodified servers, simulated, want Java 25.
@@ -23,7 +23,7 @@ class DoctorCommandTest {
     "26, OPTIONAL",
   })
   void aJavaIsMissingOnlyWhereNothingRunsOnIt(String version, Level level) {
-    RequirementStatus finding = DoctorCommand.checkJava(Runtime.Version.parse(version));
+    RequirementStatus finding = MachineCheck.checkJava(Runtime.Version.parse(version));
     assertThat(finding.level()).isEqualTo(level);
     assertThat(finding.remedy().isEmpty()).isEqualTo(level == Level.OK);
   }
