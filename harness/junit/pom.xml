@@ -18,11 +18,18 @@
   <dependencies>
     <dependency>
       <groupId>dev.faultline</groupId>
-      <artifactId>faultline-harness</artifactId>
+      <artifactId>faultline-series</artifactId>
     </dependency>
+    <!-- Some tests compare the library with the command line, and start nodes from the distribution. -->
     <dependency>
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.faultline</groupId>
+      <artifactId>faultline-harness</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.faultline</groupId>
@@ -245,10 +252,6 @@
                 <relocation>
                   <pattern>org.xbill.</pattern>
                   <shadedPattern>dev.faultline.shaded.org.xbill.</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>picocli.</pattern>
-                  <shadedPattern>dev.faultline.shaded.picocli.</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>tools.jackson.</pattern>

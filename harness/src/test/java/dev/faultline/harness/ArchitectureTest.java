@@ -22,10 +22,17 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.faultline.checkers.About;
+import dev.faultline.harness.campaign.CampaignPlan;
+import dev.faultline.harness.campaign.Resumption;
+import dev.faultline.harness.confirm.Confirmation;
+import dev.faultline.harness.hunt.Hunt;
+import dev.faultline.harness.series.FollowUps;
+import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.results.LockFile;
 import dev.faultline.results.migration.FormerNames;
 import java.io.FileOutputStream;
 import java.io.FileWriter;
@@ -108,6 +115,51 @@ class ArchitectureTest {
           .that(not(nameMatching(".*\\.(FindingKinds|RecordedHistories)")))
           .should()
           .callMethod(About.class, "formerly");
+
+  /**
+   * JUnit tests and campaigns use typed options, so the modules below the command line need no
+   * parser.
+   */
+  @ArchTest
+  static final ArchRule ONLY_THE_COMMAND_LINE_PARSES_ARGUMENTS =
+      ArchRuleDefinition.noClasses()
+          .that()
+          .resideInAPackage("dev.faultline.harness..")
+          .and()
+          .resideOutsideOfPackages(harness("cli"))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("picocli..", "dev.faultline.harness.cli..");
+
+  /** {@code CheckTraining} is exempt, because its purpose is to load the classes of the parser. */
+  @ArchTest
+  static final ArchRule NO_COMMAND_EXECUTES_A_COMMAND_LINE =
+      ArchRuleDefinition.noClasses()
+          .that()
+          .resideInAnyPackage(harness("cli"))
+          .and()
+          .haveNameNotMatching(".*\\.(Main|CheckTraining)")
+          .should()
+          .callMethodWhere(
+              target(owner(nameMatching(".*\\.cli\\.Main|picocli\\.CommandLine")))
+                  .and(target(name("execute"))));
+
+  /** Locking, resuming and choosing runs belong to the modules series and diagnosis. */
+  @ArchTest
+  static final ArchRule COMMANDS_DO_NOT_ORCHESTRATE_SERIES =
+      ArchRuleDefinition.noClasses()
+          .that()
+          .resideInAnyPackage(harness("cli"))
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              LockFile.class,
+              Hunt.class,
+              HuntNight.class,
+              FollowUps.class,
+              CampaignPlan.class,
+              Resumption.class,
+              Confirmation.class);
 
   /** Invalid options must be reported before anything contacts Docker, a host or a process. */
   @ArchTest
@@ -202,13 +254,13 @@ class ArchitectureTest {
 
   /** Classes that write only to temporary files, or to a directory that Faultline has created. */
   private static final DescribedPredicate<JavaClass> WRITERS_OF_OWN_FILES =
-      nameMatching(".*\\.(CheckTraining|HistorySource|CompareCommand|DoctorCommand)(\\$.*)?")
+      nameMatching(".*\\.(CheckTraining|HistorySource|CompareCommand|SeriesState)(\\$.*)?")
           .forSubtype();
 
   @ArchTest
   static final ArchRule COMMANDS_WRITE_THROUGH_OUTPUT_FILE =
       ArchRuleDefinition.noClasses()
-          .that(resideInAnyPackage(harness("cli", "hunt")).and(not(WRITERS_OF_OWN_FILES)))
+          .that(resideInAnyPackage(harness("cli", "hunt", "series")).and(not(WRITERS_OF_OWN_FILES)))
           .should()
           .callMethodWhere(
               target(owner(type(Files.class)))

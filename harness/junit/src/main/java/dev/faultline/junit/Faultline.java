@@ -4,7 +4,6 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cli.EmbeddedHunt;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.events.RunListener;
@@ -13,8 +12,11 @@ import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.harness.series.HuntDirectory;
+import dev.faultline.harness.series.HuntOptions;
+import dev.faultline.harness.series.HuntSession;
 import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -95,7 +98,7 @@ public final class Faultline {
     if (runs < 1) {
       throw new IllegalArgumentException("runs must be at least 1, not " + runs);
     }
-    return hunt("--runs=" + runs, configure(scenario));
+    return hunt(runs, Optional.empty(), configure(scenario));
   }
 
   /**
@@ -106,10 +109,10 @@ public final class Faultline {
     if (!timeLimit.isPositive()) {
       throw new IllegalArgumentException("timeLimit must be positive, not " + timeLimit);
     }
-    return hunt("--time-limit=" + HumanDuration.format(timeLimit), configure(scenario));
+    return hunt(Long.MAX_VALUE, Optional.of(timeLimit), configure(scenario));
   }
 
-  private static HuntResult hunt(String limitArgument, ScenarioBuilder builder) {
+  private static HuntResult hunt(long runs, Optional<Duration> timeLimit, ScenarioBuilder builder) {
     String seed =
         Optional.ofNullable(System.getProperty(ChaosTestExtension.SEED_PROPERTY))
             .filter(text -> !text.isBlank())
@@ -119,16 +122,24 @@ public final class Faultline {
             .toString();
     try {
       Path directory = createHuntDirectory();
-      List<String> arguments = new ArrayList<>(builder.seed(seed).commandLine());
-      arguments.addAll(
-          List.of(
-              limitArgument,
-              "--until-found",
-              "--progress=none",
-              "--out=" + directory,
-              "--regressions=" + directory.resolve("hunt-regressions.txt")));
-      EmbeddedHunt hunt = new EmbeddedHunt(arguments);
-      return new HuntResult(await(hunt::execute, hunt::interrupt), seed, directory);
+      HuntOptions options =
+          new HuntOptions(
+              directory,
+              runs,
+              timeLimit,
+              /* untilFound= */ true,
+              Optional.empty(),
+              Optional.empty(),
+              Optional.of(directory.resolve(HuntOptions.DEFAULT_REGRESSIONS)),
+              Optional.empty());
+      List<String> notes = new CopyOnWriteArrayList<>();
+      HuntSession hunt =
+          new HuntSession(
+              new HuntDirectory(directory)
+                  .newHunt(builder.seed(seed).source(), List.of(), Shard.UNSHARDED),
+              options,
+              notes::add);
+      return new HuntResult(await(hunt::execute, hunt::interrupt), notes, seed, directory);
     } catch (IOException | UserError e) {
       throw unchecked(e);
     }

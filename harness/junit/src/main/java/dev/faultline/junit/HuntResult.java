@@ -1,21 +1,30 @@
 package dev.faultline.junit;
 
 import dev.faultline.checkers.Verdict;
-import dev.faultline.harness.cli.EmbeddedHunt;
+import dev.faultline.harness.series.HuntOutcome;
+import dev.faultline.results.text.ControlCharacters;
+import dev.faultline.results.text.SecretMask;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The result of a {@linkplain Faultline#hunt(int, java.util.function.Consumer) hunt}. Immutable.
  */
 public final class HuntResult {
 
-  private final EmbeddedHunt.Result result;
+  private final HuntOutcome result;
+  private final String output;
   private final String seed;
   private final Path directory;
 
-  HuntResult(EmbeddedHunt.Result result, String seed, Path directory) {
+  HuntResult(HuntOutcome result, List<String> notes, String seed, Path directory) {
     this.result = result;
+    String text =
+        notes.stream().map(note -> "note: " + note + "\n").collect(Collectors.joining())
+            + result.text(/* withDetails= */ true);
+    this.output = SecretMask.OUTPUT.mask(ControlCharacters.escape(text)).strip();
     this.seed = seed;
     this.directory = directory;
   }
@@ -57,13 +66,7 @@ public final class HuntResult {
    */
   public String text() {
     String reason = verdict() instanceof Verdict.Unknown unknown ? ": " + unknown.reason() : "";
-    return "The hunt with seed "
-        + seed
-        + " is "
-        + verdict().word()
-        + reason
-        + "\n\n"
-        + result.text();
+    return "The hunt with seed " + seed + " is " + verdict().word() + reason + "\n\n" + output;
   }
 
   /**

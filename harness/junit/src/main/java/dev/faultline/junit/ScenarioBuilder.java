@@ -5,6 +5,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -14,9 +15,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -144,13 +143,7 @@ public final class ScenarioBuilder {
     }
   }
 
-  /** Returns the options and the file as command-line arguments. */
-  List<String> commandLine() {
-    List<String> arguments = new ArrayList<>();
-    if (file != null) {
-      arguments.add("--file=" + file);
-    }
-    options.forEach((key, value) -> arguments.addAll(key.arguments(value)));
-    return arguments;
+  ScenarioSource source() {
+    return new ScenarioSource(options, file);
   }
 }

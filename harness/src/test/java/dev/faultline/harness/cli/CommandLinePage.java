@@ -6,6 +6,7 @@ import static dev.faultline.harness.cli.ReferencePage.markdown;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.series.HuntSummary;
 import dev.faultline.results.ExitCode;
 import java.util.ArrayList;
 import java.util.Comparator;

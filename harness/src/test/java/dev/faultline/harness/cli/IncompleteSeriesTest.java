@@ -4,10 +4,20 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.ScenarioSource;
+import dev.faultline.harness.series.HuntDirectory;
+import dev.faultline.harness.series.HuntOptions;
+import dev.faultline.harness.series.HuntSession;
+import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -34,11 +44,26 @@ class IncompleteSeriesTest {
   @Test
   void anInterruptedShardPassesOnlyAfterItIsResumed() throws Exception {
     execute(HUNT + " --runs=2 --shard=1/2 --out=@/a");
-    EmbeddedHunt second =
-        new EmbeddedHunt(List.of(words(SHORT + " --runs=2 --shard=2/2 --out=@/b")));
+    Path out = directory.resolve("b");
+    Map<ScenarioKey<?>, String> options =
+        new LinkedHashMap<>(HuntFile.read(directory.resolve("a")).options());
+    HuntSession second =
+        new HuntSession(
+            new HuntDirectory(out)
+                .newHunt(new ScenarioSource(options, null), List.of(), Shard.parse("2/2")),
+            new HuntOptions(
+                out,
+                2,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
+            note -> {});
     second.interrupt();
 
-    assertThat(second.execute().text()).contains("UNKNOWN");
+    assertThat(second.execute().text(true)).contains("UNKNOWN");
     assertThat(execute("hunt merge @/a @/b --out=@/all --json").out()).contains("\"UNKNOWN\"");
 
     assertThat(execute("hunt --resume --runs=2 --out=@/b").status()).isZero();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ class ScenarioOptionsTest {
     CommandSpec command = CommandSpec.create().name("run");
     ScenarioOptions.addTo(command, List.of());
     var unused = new CommandLine(command).parseArgs(options);
-    return ScenarioOptions.reproduceCommands(
-        ScenarioOptions.commandLine(command), file, Map.of(Scenario.SEED, "0x2a"));
+    return new ScenarioSource(ScenarioOptions.commandLine(command), file)
+        .reproduceCommands(Map.of(Scenario.SEED, "0x2a"));
   }
 }

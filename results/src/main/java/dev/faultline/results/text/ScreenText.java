@@ -76,6 +76,12 @@ public final class ScreenText {
     return wrap(prefix, text, WIDTH);
   }
 
+  /** Wraps a line to {@code width}, with its continuation lines indented by two more blanks. */
+  public static String wrapListLine(String line, int width) {
+    String indent = line.startsWith(" ") ? "  " : "";
+    return String.join("\n  ", wrap(indent, line.strip(), width - 2));
+  }
+
   /** Wraps {@code text} to {@code width} characters, splitting words that are too long. */
   static List<String> hardWrap(String text, int width) {
     return wrapLines("", text, width, true);

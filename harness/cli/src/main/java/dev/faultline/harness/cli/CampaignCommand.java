@@ -2,36 +2,22 @@ package dev.faultline.harness.cli;
 
 import static dev.faultline.workloads.Option.numberBetween;
 
-import dev.faultline.checkers.Times;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.campaign.CampaignFile;
-import dev.faultline.harness.campaign.CampaignPlan;
-import dev.faultline.harness.campaign.CampaignRunner;
-import dev.faultline.harness.campaign.CampaignTime;
-import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.run.OutputDirectoryException;
-import dev.faultline.harness.run.Workers;
-import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.programs.PatchedJvm;
+import dev.faultline.harness.series.CampaignSession;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Campaign;
-import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;
-import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
-import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,8 +115,8 @@ final class CampaignCommand extends FaultlineCommand {
     }
     RunOutput screen = new RunOutput(err(), progress);
     output.check(this);
-    if (parallelism() < 1) {
-      throw usageError("--threads must be at least 1, not " + parallelism());
+    if (threads != null && threads < 1) {
+      throw usageError("--threads must be at least 1, not " + threads);
     }
     if (output.against != null && !Files.exists(output.against)) {
       throw usageError("--against: " + output.against + " does not exist");
@@ -142,72 +128,33 @@ final class CampaignCommand extends FaultlineCommand {
         Optional.ofNullable(overrides.remove(Scenario.SEED))
             .map(text -> parseOption("--seed", text, Seed::parse))
             .or(file::seed);
-    Seed seed = givenSeed.orElseGet(Seed::fresh);
-    // Planning may contact Docker, so all options are read before it.
-    Shard selectedShard = shard.parseSelectedShard(this);
-    Duration maxDuration =
-        timeLimit == null ? null : parseOption("--time-limit", timeLimit, HumanDuration::parse);
-    CampaignPlan.PlannedRuns plan = CampaignPlan.of(file, overrides, seed);
-    plan.warnings().forEach(screen::note);
-    plan.skipped().forEach(group -> screen.note("skipped " + group));
-    Campaign planned =
-        schedule(file, plan, seed, selectedShard, maxDuration, screen)
-            .withAccepted(accepted.reasonsByFindingId());
-    Optional<StoredCampaign> unfinished =
-        resume
-            ? Resumption.find(planned, givenSeed.isPresent(), output.out, screen::note)
-            : Optional.empty();
-    CampaignDirectory directory =
-        unfinished.isPresent() ? unfinished.get().directory() : createDirectory(planned);
-    Campaign campaign =
-        unfinished
-            .map(stored ->
-                stored
-                    .campaign()
-                    .withBudget(planned.budgetNanos())
-                    .withAccepted(planned.accepted()))
-            .orElse(planned);
-    CampaignNight night =
-        new CampaignNight(new StoredCampaign(directory, campaign), output, screen);
-    try (var unused =
-        directory
-            .tryLock()
-            .orElseThrow(() ->
-                new EnvironmentException(
-                    "the campaign in " + directory.path() + " is still running",
-                    "Wait for it to finish, or omit --resume to start another one."))) {
-      CampaignProgress display = new CampaignProgress(screen, directory, night);
-      display.campaignStarted(campaign);
-      Workers workers =
-          new Workers(Optional.ofNullable(threads), PatchedJvm.Compilers.FIRST, screen::note);
-      CampaignRunner runner =
-          new CampaignRunner(
-              campaign,
-              plan.cellsWithFixedSeeds(),
-              directory,
-              display,
-              parallelism(),
-              workers,
-              cell -> night.hunt(cell, accepted.file(), Optional.ofNullable(threads)));
-      try (GracefulExit unused2 =
-              new GracefulExit(() -> {
-                night.interrupt();
-                runner.interrupt();
-              });
-          workers) {
-        CampaignComparison comparison = night.end(night.execute(campaign, runner, workers));
-        Campaign ended = comparison.current().campaign();
-        print(output.render(screen, comparison, accepted.file()));
-        boolean interrupted = ended.ended() == null;
-        if (interrupted) {
-          err().println("to continue: " + ShellCommand.of(resumeArguments()));
-        } else {
-          output.deleteOldRuns(screen, comparison);
-        }
-        return ExitCode.worst(
-                List.of(ended.exitCode(), interrupted ? ExitCode.INTERRUPTED : ExitCode.VALID))
-            .status();
+    CampaignSession.Options options =
+        new CampaignSession.Options(
+            file,
+            overrides,
+            givenSeed,
+            accepted,
+            shard.parseSelectedShard(this),
+            Optional.ofNullable(timeLimit)
+                .map(text -> parseOption("--time-limit", text, HumanDuration::parse)),
+            Optional.ofNullable(threads),
+            resume,
+            label,
+            output.out,
+            output.against);
+    try (CampaignProgress display = new CampaignProgress(screen)) {
+      CampaignComparison comparison = new CampaignSession(options, display).execute();
+      Campaign ended = comparison.current().campaign();
+      print(output.render(screen, comparison, accepted.file()));
+      boolean interrupted = ended.ended() == null;
+      if (interrupted) {
+        err().println("to continue: " + ShellCommand.of(resumeArguments()));
+      } else {
+        output.deleteOldRuns(screen, comparison);
       }
+      return ExitCode.worst(
+              List.of(ended.exitCode(), interrupted ? ExitCode.INTERRUPTED : ExitCode.VALID))
+          .status();
     }
   }
 
@@ -237,61 +184,5 @@ final class CampaignCommand extends FaultlineCommand {
                 "--runs",
                 runsPerConfiguration,
                 text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
-  }
-
-  /** Fits the planned runs into the time limit, and warns if it cannot suffice. */
-  private Campaign schedule(
-      CampaignFile file,
-      CampaignPlan.PlannedRuns plan,
-      Seed seed,
-      Shard selectedShard,
-      @Nullable Duration maxDuration,
-      RunOutput screen)
-      throws IOException {
-
-    List<CampaignCell> cells = plan.cells();
-    Optional<Duration> budget = file.time();
-    if (maxDuration != null) {
-      budget = Optional.of(maxDuration);
-      cells =
-          CampaignTime.shortenToFit(
-              cells, maxDuration.multipliedBy((long) selectedShard.shardCount() * parallelism()));
-    }
-    Duration needed =
-        CampaignTime.estimateFirstRound(cells)
-            .dividedBy((long) selectedShard.shardCount() * parallelism());
-    if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
-      screen.note(
-          "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"
-              .formatted(Times.duration(needed.toNanos())));
-    }
-    return new Campaign(
-        Campaign.VERSION,
-        file.name(),
-        seed.toString(),
-        RunMetadata.VERSION,
-        label,
-        Instant.now(),
-        null,
-        budget.map(Duration::toNanos).orElse(null),
-        selectedShard,
-        cells,
-        Map.of(),
-        plan.skipped(),
-        plan.inputs(),
-        List.of());
-  }
-
-  private CampaignDirectory createDirectory(Campaign campaign) throws EnvironmentException {
-    try {
-      return CampaignDirectory.create(output.out, campaign);
-    } catch (IOException e) {
-      throw new OutputDirectoryException("campaign", output.out, e);
-    }
-  }
-
-  /** Returns the parallelism for which runs are planned. It must not depend on the machine. */
-  private int parallelism() {
-    return threads == null ? 1 : threads;
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.campaign.AcceptedFindings;
+import dev.faultline.harness.series.CampaignNight;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
@@ -53,7 +54,7 @@ final class CampaignMergeCommand extends FaultlineCommand {
     }
     ShardOptions.reportMissing(merge.missingShards(), screen);
     CampaignComparison comparison =
-        new CampaignNight(merged, output, screen).end(merged.campaign());
+        new CampaignNight(merged, output.out, output.against, screen::note).end(merged.campaign());
     print(output.render(screen, comparison, Path.of(AcceptedFindings.FILE_NAME)));
     output.deleteOldRuns(screen, comparison);
     return comparison.current().campaign().exitCode().status();

@@ -1,17 +1,13 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.campaign.OldRunCleaner;
-import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -51,21 +47,6 @@ final class CampaignOutput {
 
   @Option(names = "--json", description = "Print campaign.json instead of the summary.")
   boolean json;
-
-  /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
-  List<StoredCampaign> earlierCampaigns(Campaign campaign, RunOutput screen) throws IOException {
-    if (against != null && Files.isRegularFile(new CampaignDirectory(against).json())) {
-      return List.of(CampaignDirectory.open(against));
-    }
-    if (against != null && !Files.isDirectory(against)) {
-      throw new NoSuchFileException(against.toString());
-    }
-    return CampaignDirectory.earlierCampaigns(
-        campaign,
-        CampaignDirectory.readAll(
-            against == null ? out : against,
-            damaged -> screen.note("ignoring an earlier campaign: " + damaged.getMessage())));
-  }
 
   /**
    * Validates {@code --keep} and {@code --keep-size}, so that a mistake is reported before any run

@@ -1,48 +1,43 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Times;
-import dev.faultline.harness.campaign.CampaignRunner;
+import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.series.CampaignSession;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
-import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.NumberText;
-import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Displays the progress of a campaign: two lines per run and, on a terminal, the live view of the
- * current run. It also rewrites the reports periodically, so that they are available while the
- * campaign runs and after it has been killed.
+ * current run.
  */
-final class CampaignProgress implements CampaignRunner.Listener {
-
-  /**
-   * Minimum interval between report updates. Several simulated runs can finish per second, and the
-   * reports of a large campaign are slow to write.
-   */
-  private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+final class CampaignProgress implements CampaignSession.Display, AutoCloseable {
 
   private final RunOutput screen;
-  private final CampaignDirectory directory;
-  private final CampaignNight night;
 
   /** Whether runs overlap. If so, each line names its run and there is no live view. */
   private boolean isParallel;
 
-  private long lastReportNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
+  private @Nullable GracefulExit exit;
 
-  CampaignProgress(RunOutput screen, CampaignDirectory directory, CampaignNight night) {
+  CampaignProgress(RunOutput screen) {
     this.screen = screen;
-    this.directory = directory;
-    this.night = night;
   }
 
-  void campaignStarted(Campaign campaign) {
+  @Override
+  public void note(String remark) {
+    screen.note(remark);
+  }
+
+  @Override
+  public void campaignStarted(Campaign campaign, Path directory, Runnable interrupt) {
+    exit = new GracefulExit(interrupt);
     int runs = campaign.shardCells().size();
     screen.progress(
         "%s: %s%s%s%s; seed %s; results in %s"
@@ -57,7 +52,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
                     ? ""
                     : ", time limit " + Times.duration(campaign.budgetNanos()),
                 campaign.seed(),
-                directory.path()));
+                directory));
   }
 
   /**
@@ -75,7 +70,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
   }
 
   @Override
-  public void runEnded(CampaignCell cell, Campaign soFar) throws IOException {
+  public void runEnded(CampaignCell cell, Campaign soFar) {
     cell.replacedAttempts()
         .forEach(attempt ->
             screen.progress("    UNKNOWN, replaced with another seed  " + attempt.headline()));
@@ -87,10 +82,13 @@ final class CampaignProgress implements CampaignRunner.Listener {
             + (soFar.accepts(cell) ? ", accepted" : "")
             + "  "
             + outcome.headline());
-    long now = System.nanoTime();
-    if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
-      lastReportNanos = now;
-      CampaignReports.write(night.compare(soFar));
+  }
+
+  /** Lets the JVM exit. Call it once the result is printed. */
+  @Override
+  public void close() {
+    if (exit != null) {
+      exit.close();
     }
   }
 }

@@ -15,6 +15,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.ComparedRun;
 import dev.faultline.results.compare.ComparisonReport;
@@ -133,7 +134,7 @@ final class CompareCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     validateOptions();
     RunOutput screen = new RunOutput(err(), options.progress);
-    GivenOptions given = ScenarioOptions.load(ScenarioOptions.commandLine(spec), options.file);
+    GivenOptions given = new ScenarioSource(ScenarioOptions.commandLine(spec), options.file).load();
     if (parseRunsPerSystem() == 0) {
       given = GivenOptions.NONE.withValue(FaultSettings.FAULTS, List.of()).overlaidWith(given);
     }

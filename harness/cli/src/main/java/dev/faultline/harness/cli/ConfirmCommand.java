@@ -3,25 +3,12 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
-import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
-import dev.faultline.harness.confirm.NearbyRuns;
-import dev.faultline.harness.confirm.Retest;
+import dev.faultline.harness.confirm.FixCheck;
+import dev.faultline.harness.confirm.NewBuild;
 import dev.faultline.harness.run.Workers;
-import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.run.setup.ProgramChecksums;
-import dev.faultline.harness.run.setup.RunSetup;
-import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.StoredScenario;
-import dev.faultline.harness.scenario.UpgradeSettings;
-import dev.faultline.harness.shrink.StoredFinding;
-import dev.faultline.harness.system.file.BuiltInSystems;
-import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.series.HuntOptions;
 import dev.faultline.harness.vary.Tally;
-import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
@@ -33,13 +20,10 @@ import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -130,7 +114,7 @@ final class ConfirmCommand extends FaultlineCommand {
       paramLabel = "DIR",
       description =
           "Directory in which a failing run of the new build is stored, and 'latest' is looked up. Default: results/runs.")
-  Path out = HuntCommand.DEFAULT_RUNS_DIRECTORY;
+  Path out = HuntOptions.DEFAULT_OUT;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
   boolean json;
@@ -160,173 +144,28 @@ final class ConfirmCommand extends FaultlineCommand {
       throw usageError("--runs must be at least 1");
     }
     Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
-    StoredFinding finding =
-        StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunOutput output = new RunOutput(err());
-    Optional<Path> minimized = finding.findMinimized(out);
-    if (minimized.isPresent()) {
-      output.note("using the minimized run " + ShellCommand.portablePath(minimized.get()));
-      finding = StoredFinding.read(minimized.get());
-    }
-    RunDirectory originalRun = finding.report().directory();
-    boolean lackedSystemFile = StoredScenario.lacksSystemFile(finding.candidate().options());
-    if (lackedSystemFile) {
-      // The checksums will show whether this file also describes the old build.
-      finding = StoredFinding.read(originalRun.path(), system);
-      StoredScenario.requireSystemFile(finding.candidate().options());
-    }
-    GivenOptions recorded = finding.candidate().options();
-    Map<ScenarioKey<?>, String> changes = changes(finding.scenario(), lackedSystemFile);
-    Candidate replay = withNewBuild(finding.candidate(), changes);
-    Optional<Candidate> unminimized =
-        finding
-            .unminimized()
-            .map(
-                original -> withNewBuild(original, changes(original.scenario(), lackedSystemFile)));
-
-    NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
-
-    Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, originalRun, output);
-    output.printLine("confirming a fix for: " + finding.report().summary().reason());
-    if (changes.containsKey(UpgradeSettings.UPGRADE_TO)) {
-      output.note(
-          "the nodes start on the same version as in the run, and are upgraded to "
-              + changes.get(UpgradeSettings.UPGRADE_TO));
-    }
-
+    FixCheck check =
+        new FixCheck(
+            run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run,
+            new NewBuild(program, image, system, plugin, arguments, deviation),
+            oldProgram,
+            out,
+            output::note);
+    output.printLine("confirming a fix for: " + check.original().summary().reason());
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
-    FindingKind kind = FindingKinds.allIn(finding.report().results()).getFirst();
     Workers workers = Workers.perCore(output::note);
-    Confirmation confirmation =
-        new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
-    confirmation.addOriginal(finding.outcome());
-    confirmation.alsoRun(Retest.allFor(replay, unminimized));
     try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
         workers) {
-      FailureRates rates =
-          confirmation.compare(
-              oldOptions, replay.options(), runs, soFar -> showProgress(soFar, output));
-      if (finding.lacksOriginal()) {
-        rates =
-            rates.unconfirmedBecause(
-                "only the minimized scenario was tested, because an earlier version did not store its original; name the original run");
-      }
-      confirmation
-          .movedFailpoints()
-          .forEach((id, sites) ->
-              output.note(
-                  "the call site of failpoint %s has moved in the new build, to %s"
-                      .formatted(
-                          id,
-                          sites.stream()
-                              .map(SitePattern::toString)
-                              .collect(Collectors.joining(" and ")))));
-      confirmation
-          .failedRetest()
-          .ifPresent(retest -> output.note("the new build failed " + retest.description()));
-      Optional<RunDirectory> failure = confirmation.storeFailure(rates).map(RunReport::directory);
-      if (failure.isEmpty()) {
-        finding.restoreLatest(out);
-      }
+      FixCheck.Result result =
+          check.execute(runs, workers, stopSignal, soFar -> showProgress(soFar, output));
+      FailureRates rates = result.rates();
       print(
           json
-              ? renderJson(rates, kind, failure)
-              : renderScreen(rates, failure, originalRun, output));
+              ? renderJson(rates, result.kind(), result.failure())
+              : renderScreen(rates, result.failure(), check.original().directory(), output));
       return rates.exitCode().status();
-    }
-  }
-
-  /** The old build keeps the recorded images, even if their tags now name the new ones. */
-  private static Candidate withNewBuild(Candidate failure, Map<ScenarioKey<?>, String> changes) {
-    return new Candidate(
-        failure.options().withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes)),
-        failure.plan());
-  }
-
-  private Map<ScenarioKey<?>, String> changes(Scenario scenario, boolean lackedSystemFile) {
-    return scenario.upgrade().target().isPresent()
-        ? changesOfUpgrade(scenario, lackedSystemFile)
-        : changes();
-  }
-
-  /** Returns the options in which the new build differs from the run. */
-  private Map<ScenarioKey<?>, String> changes() {
-    Map<ScenarioKey<?>, String> changes = new LinkedHashMap<>();
-    changes.compute(ClusterSettings.PROGRAM, (key, none) -> program);
-    changes.compute(ClusterSettings.IMAGE, (key, none) -> image);
-    changes.compute(ClusterSettings.SYSTEM, (key, none) -> system);
-    changes.compute(ClusterSettings.PLUGIN, (key, none) -> plugin);
-    changes.compute(ClusterSettings.ARGUMENTS, (key, none) -> arguments);
-    changes.compute(ClusterSettings.DEVIATION, (key, none) -> deviation);
-    if (program != null
-        || image != null
-        || system != null) { // The run's own would be the old build.
-      changes.putIfAbsent(ClusterSettings.PROGRAM, "");
-      changes.putIfAbsent(ClusterSettings.IMAGE, "");
-    }
-    return changes;
-  }
-
-  /**
-   * Like {@link #changes()}, but the new build replaces the version that the run upgrades to. If it
-   * replaced the first version, the run would no longer test the upgrade that failed.
-   */
-  private Map<ScenarioKey<?>, String> changesOfUpgrade(Scenario upgrade, boolean lackedSystemFile) {
-    Map<ScenarioKey<?>, String> changes = changes();
-    changes.keySet().removeAll(List.of(ClusterSettings.PROGRAM, ClusterSettings.IMAGE));
-    String target = program != null ? program : image;
-    if (system != null && !lackedSystemFile) {
-      if (target != null
-          || BuiltInSystems.version(system).isEmpty()
-          || !BuiltInSystems.withoutVersion(system)
-              .equals(BuiltInSystems.withoutVersion(upgrade.cluster().system()))) {
-        throw usageError(
-            "the run tests an upgrade, and --system would also replace the version that it starts from; name the new build with one of --program, --image and --system NAME:VERSION");
-      }
-      changes.remove(ClusterSettings.SYSTEM);
-      target = BuiltInSystems.version(system).get();
-    }
-    if (target != null) {
-      changes.put(UpgradeSettings.UPGRADE_TO, target);
-    }
-    return changes;
-  }
-
-  /** Returns the options of the build that had the finding; empty if it has been overwritten. */
-  private Optional<GivenOptions> oldBuild(
-      GivenOptions recorded, NearbyRuns nearby, RunDirectory originalRun, RunOutput output)
-      throws IOException {
-    GivenOptions oldOptions =
-        oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
-    List<String> changed = changedPrograms(oldOptions, nearby, originalRun);
-    // In an upgrade, the checksums show whether it was the first version that was rebuilt.
-    if (oldProgram != null
-        && !changed.isEmpty()
-        && nearby.scenario().upgrade().target().isPresent()) {
-      oldOptions = recorded.with(UpgradeSettings.UPGRADE_TO, oldProgram);
-      changed = changedPrograms(oldOptions, nearby, originalRun);
-    }
-    if (changed.isEmpty()
-        && changes().isEmpty()
-        && oldProgram == null
-        && changedPrograms(recorded.withNewSystemCache(), nearby, originalRun).isEmpty()) {
-      throw usageError(
-          "the run's programs have not changed; name the new build with --program, --image, --system, --plugin or --arguments");
-    }
-    if (!changed.isEmpty()) {
-      output.note(
-          oldProgram == null
-              ? changed.getFirst() + " has changed since the run, so only the new build is tested"
-              : "the run was recorded with a different " + changed.getFirst());
-    }
-    return changed.isEmpty() || oldProgram != null ? Optional.of(oldOptions) : Optional.empty();
-  }
-
-  private static List<String> changedPrograms(
-      GivenOptions build, NearbyRuns nearby, RunDirectory originalRun) throws IOException {
-    try (RunSetup setup = RunSetup.of(Scenario.resolve(build.overlaidWith(nearby.options(0))))) {
-      return ProgramChecksums.read(originalRun).missingFrom(ProgramChecksums.of(setup.request()));
     }
   }
 

@@ -101,7 +101,7 @@ final class DoctorCommand extends FaultlineCommand {
       lines.add("injected only by hunts:");
       lines.add("  " + String.join(", ", onlyInHunts) + ": for a single run, add to --faults");
     }
-    lines.forEach(line -> out().println(RunOutput.wrapListLine(line)));
+    lines.forEach(line -> out().println(ScreenText.wrapListLine(line, RunOutput.columns())));
   }
 
   private ExitCode runControl(ControlRun control, GivenOptions given)

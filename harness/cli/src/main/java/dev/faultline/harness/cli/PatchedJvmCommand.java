@@ -6,15 +6,12 @@ import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.run.setup.ScenarioImages;
 import dev.faultline.harness.run.worker.WorkerCount;
-import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
-import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,20 +31,7 @@ final class PatchedJvmCommand {
   /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
   private static final int SIGKILL_EXIT_CODE = 137;
 
-  /** C2 needs a minute or more in each worker, which pays off only in a long hunt. */
-  private static final Duration MIN_TIME_FOR_C2 = Duration.ofMinutes(10);
-
   private PatchedJvmCommand() {}
-
-  /**
-   * Chooses the JIT compilers (C1 only, or C1 and C2) for a hunt that is limited to {@code runs}
-   * and {@code time}.
-   */
-  static Compilers compilers(long runs, Duration time, int workers) {
-    boolean isLong =
-        runs / workers >= WorkerPool.MAX_PATCHED_RUNS && time.compareTo(MIN_TIME_FOR_C2) >= 0;
-    return isLong ? Compilers.BOTH : Compilers.FIRST;
-  }
 
   /** Returns whether this JVM is the patched child. */
   static boolean isChild() {

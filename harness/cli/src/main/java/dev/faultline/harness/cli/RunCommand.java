@@ -10,6 +10,7 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.scenario.StoredScenario;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -69,14 +70,17 @@ final class RunCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    var given = ScenarioOptions.commandLine(spec);
-    GivenOptions all = ScenarioOptions.load(given, options.file);
+    return execute(new ScenarioSource(ScenarioOptions.commandLine(spec), options.file));
+  }
+
+  /** Executes a run, prints its result, and returns the exit status. */
+  int execute(ScenarioSource source) throws IOException, EnvironmentException {
+    GivenOptions all = source.load();
     StoredScenario.requireSystemFile(all);
     Scenario scenario = Scenario.resolve(all);
     events.check(this, scenario);
     List<String> reproduceCommands =
-        ScenarioOptions.reproduceCommands(
-            given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
+        source.reproduceCommands(Map.of(Scenario.SEED, scenario.seed().toString()));
     try (RunSetup setup = RunSetup.of(scenario, out, reproduceCommands)) {
       RunRequest request = setup.request().keepingData(keepData);
       List<String> warnings = new ArrayList<>(IgnoredOptions.check(all, request));
@@ -85,7 +89,7 @@ final class RunCommand extends FaultlineCommand {
       }
 
       warnings.addAll(setup.warnings());
-      Optional<ReplayCheck> replay = ReplayCheck.find(request, options.file);
+      Optional<ReplayCheck> replay = ReplayCheck.find(request, source.file());
       replay.flatMap(ReplayCheck::changedPrograms).ifPresent(new RunOutput(err())::note);
       return events.executeWithEventLog(
           this, request, watched -> runAndPrintResult(watched, warnings, replay));

@@ -196,12 +196,4 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
       lines.draw(all);
     }
   }
-
-  /**
-   * Wraps a line to the terminal's width, with its continuation lines indented by two more blanks.
-   */
-  static String wrapListLine(String line) {
-    String indent = line.startsWith(" ") ? "  " : "";
-    return String.join("\n  ", ScreenText.wrap(indent, line.strip(), columns() - 2));
-  }
 }

@@ -1,14 +1,11 @@
 package dev.faultline.harness.cli;
 
 import com.google.common.collect.ImmutableMap;
-import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.hunt.ScenarioGenerator;
-import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -16,18 +13,14 @@ import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.results.text.ShellCommand;
+import dev.faultline.harness.series.HuntDirectory;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,15 +66,6 @@ final class ScenarioOptions {
   private static final List<ScenarioKey<?>> LISTED_BY_DOCTOR =
       List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, Workloads.WORKLOAD);
 
-  /** Keys that mean nothing in a simulation. {@code hunt} parses them in order to explain that. */
-  static final List<ScenarioKey<?>> HIDDEN_BY_HUNT =
-      Stream.of(
-              HostSettings.KEYS,
-              ChaosSettings.KEYS,
-              List.<ScenarioKey<?>>of(ClusterSettings.CLUSTER))
-          .flatMap(List::stream)
-          .toList();
-
   private ScenarioOptions() {}
 
   /**
@@ -96,7 +80,8 @@ final class ScenarioOptions {
     }
     Predicate<ScenarioKey<?>> hidden =
         switch (command.name()) {
-          case "hunt" -> HIDDEN_BY_HUNT::contains;
+          // A hunt parses them only in order to explain why it refuses them.
+          case "hunt" -> HuntDirectory.REAL_CLUSTER_KEYS::contains;
           case "doctor" -> key -> !LISTED_BY_DOCTOR.contains(key);
           default -> key -> false;
         };
@@ -142,23 +127,6 @@ final class ScenarioOptions {
         : key.help();
   }
 
-  /**
-   * Returns the options from the scenario {@code file}, if it is not null, overridden by {@code
-   * overrides}.
-   */
-  static GivenOptions load(Map<ScenarioKey<?>, String> overrides, @Nullable Path file)
-      throws IOException {
-    GivenOptions options = GivenOptions.ofOptions(overrides);
-    if (file == null) {
-      return options;
-    }
-    try {
-      return GivenOptions.read(file).overlaidWith(options);
-    } catch (NoSuchFileException unused) {
-      throw new UserError("--file", TextFile.notFoundMessage(file));
-    }
-  }
-
   /** Returns the scenario options that were given on the command line, with their values. */
   static SequencedMap<ScenarioKey<?>, String> commandLine(CommandSpec command) {
     ParseResult parsed = command.commandLine().getParseResult();
@@ -176,40 +144,6 @@ final class ScenarioOptions {
       }
     }
     return given;
-  }
-
-  /**
-   * Returns the command that reproduces a run, including the randomly chosen options in {@code
-   * generated} (at least the seed). Returns an empty list if the command would depend on a file
-   * that may be missing or different later or on another machine. Such a run must be reproduced
-   * from its run directory.
-   */
-  static List<String> reproduceCommands(
-      Map<ScenarioKey<?>, String> given,
-      @Nullable Path file,
-      Map<ScenarioKey<?>, String> generated) {
-    Map<ScenarioKey<?>, String> options = new LinkedHashMap<>(given);
-    if (options.containsKey(FaultSettings.PLAN) || (file != null && !isInCheckout(file))) {
-      return List.of();
-    }
-    options.keySet().removeAll(generated.keySet());
-    options.putAll(generated);
-    List<String> arguments = new ArrayList<>(List.of("run"));
-    if (file != null) {
-      arguments.add("-f");
-      arguments.add(ShellCommand.portablePath(file));
-    }
-    options.forEach((key, text) -> arguments.addAll(key.arguments(text)));
-    return List.of(ShellCommand.of(arguments));
-  }
-
-  /**
-   * Returns whether {@code file} can be expected in every checkout: it is below the working
-   * directory, but not in {@code results}.
-   */
-  private static boolean isInCheckout(Path file) {
-    Path portable = Path.of(ShellCommand.portablePath(file));
-    return !portable.isAbsolute() && !portable.startsWith("..") && !portable.startsWith("results");
   }
 
   /**

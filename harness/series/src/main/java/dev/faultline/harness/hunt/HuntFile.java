@@ -11,6 +11,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
@@ -218,5 +219,10 @@ public record HuntFile(
   /** Returns this hunt without its results, so that it begins again at its first run. */
   public HuntFile restarted() {
     return new HuntFile(seed, scenario, options, excluded, shard, new HuntRecord(), new Corpus());
+  }
+
+  /** Returns the options that all runs share. */
+  public ScenarioSource source() {
+    return new ScenarioSource(options, scenario.orElse(null));
   }
 }

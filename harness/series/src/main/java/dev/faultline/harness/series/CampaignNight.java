@@ -1,4 +1,4 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.series;
 
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.harness.EnvironmentException;
@@ -7,9 +7,8 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.series.Configurations;
-import dev.faultline.harness.series.FollowUps;
-import dev.faultline.harness.series.SeriesState;
+import dev.faultline.harness.scenario.ScenarioSource;
+import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;
@@ -18,14 +17,15 @@ import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.campaign.CampaignSeries;
 import dev.faultline.results.campaign.RunOutcome;
+import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Observations;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,9 +35,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A campaign as one night of its series. */
-final class CampaignNight {
+public final class CampaignNight {
   private final CampaignDirectory directory;
   private final List<StoredCampaign> earlier;
   private final SeriesState state;
@@ -48,19 +50,43 @@ final class CampaignNight {
 
   private final CompletableFuture<Boolean> interruption = new CompletableFuture<>();
 
-  CampaignNight(StoredCampaign stored, CampaignOutput output, RunOutput screen) throws IOException {
+  /**
+   * Reads the state of the series.
+   *
+   * @param against where the earlier campaigns are; null if they are in {@code out}
+   */
+  public CampaignNight(
+      StoredCampaign stored, Path out, @Nullable Path against, Consumer<String> notes)
+      throws IOException {
     Campaign campaign = stored.campaign();
     this.directory = stored.directory();
-    this.out = output.out;
-    this.earlier = output.earlierCampaigns(campaign, screen);
+    this.out = out;
+    this.earlier = earlierCampaigns(campaign, out, against, notes);
     this.state =
         new SeriesState(
-            Objects.requireNonNullElse(output.against, out),
+            Objects.requireNonNullElse(against, out),
             "campaign-" + campaign.name(),
             campaign.started().toString(),
-            screen::note);
+            notes);
     executed.addAll(state.executed());
     earlier.forEach(each -> each.campaign().executedConfigurations().forEach(executed::add));
+  }
+
+  /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
+  private static List<StoredCampaign> earlierCampaigns(
+      Campaign campaign, Path out, @Nullable Path against, Consumer<String> notes)
+      throws IOException {
+    if (against != null && Files.isRegularFile(new CampaignDirectory(against).json())) {
+      return List.of(CampaignDirectory.open(against));
+    }
+    if (against != null && !Files.isDirectory(against)) {
+      throw new NoSuchFileException(against.toString());
+    }
+    return CampaignDirectory.earlierCampaigns(
+        campaign,
+        CampaignDirectory.readAll(
+            against == null ? out : against,
+            damaged -> notes.accept("ignoring an earlier campaign: " + damaged.getMessage())));
   }
 
   /** Stops a hunt or a follow-up that is in progress. May be called from any thread. */
@@ -122,24 +148,32 @@ final class CampaignNight {
       throws IOException, EnvironmentException {
     Instant started = Instant.now();
     Path huntDirectory = directory.runs().resolve(cell.name());
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "--time-limit=" + cell.options().get(CampaignCell.HUNT),
-                "--out=" + huntDirectory,
-                "--progress=none"));
-    threads.ifPresent(count -> arguments.add("--threads=" + count));
-    if (Files.exists(acceptedFile)) {
-      arguments.add("--accepted=" + acceptedFile);
-    }
-    CampaignRunner.options(cell)
-        .without(Scenario.NAME)
-        .texts()
-        .forEach((key, text) -> arguments.addAll(key.arguments(text)));
-    EmbeddedHunt hunt = new EmbeddedHunt(arguments);
-    var unused = interruption.thenRun(hunt::interrupt);
+    HuntFile huntFile =
+        new HuntDirectory(huntDirectory)
+            .newHunt(
+                new ScenarioSource(
+                    CampaignRunner.options(cell).without(Scenario.NAME).texts(), null),
+                List.of(),
+                Shard.UNSHARDED);
+    HuntOptions options =
+        new HuntOptions(
+            huntDirectory,
+            Long.MAX_VALUE,
+            Optional.ofNullable(cell.options().get(CampaignCell.HUNT)).map(HumanDuration::parse),
+            /* untilFound= */ false,
+            threads,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(acceptedFile).filter(Files::exists));
     String key = CampaignRunner.configurationKey(cell);
-    HuntSummary summary = hunt.executeIn(new HuntCommand.InCampaign(key, state.search(key)));
+    HuntSession hunt =
+        new HuntSession(
+            huntFile,
+            options,
+            unusedNote -> {},
+            Optional.of(new HuntSession.InCampaign(key, state.search(key))));
+    var unused = interruption.thenRun(hunt::interrupt);
+    HuntSummary summary = hunt.execute().summary();
     return new RunOutcome(
         summary.exitCode().label(),
         summary.exitCode().status(),
@@ -165,7 +199,7 @@ final class CampaignNight {
   /**
    * Stores the findings and the reports. A complete campaign becomes the start of the next night.
    */
-  CampaignComparison end(Campaign campaign) throws IOException {
+  public CampaignComparison end(Campaign campaign) throws IOException {
     CampaignComparison comparison = compare(campaign);
     comparison.current().campaign().write(directory.json());
     CampaignReports.write(comparison);

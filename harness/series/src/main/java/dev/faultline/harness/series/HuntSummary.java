@@ -1,4 +1,4 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.series;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings one for each kind, violations first
  * @param evidenceGap what the hunt has not tested, which keeps it from passing
  */
-record HuntSummary(
+public record HuntSummary(
     HuntFile hunt,
     List<String> coveragePoints,
     List<Finding> findings,
@@ -112,7 +112,7 @@ record HuntSummary(
    * @param accepted the number of runs with each accepted finding
    * @param causes the findings of the series, which group the kinds in {@code findings}
    */
-  record Document(
+  public record Document(
       int version,
       String verdict,
       String seed,
@@ -199,11 +199,15 @@ record HuntSummary(
             + " in "
             + Times.duration(Duration.ofMillis(totals().elapsedMillis()).toNanos())
             + hunt.record().incompleteness().map(each -> "; " + each.description()).orElse("")
-        : findings.stream()
-            .map(Finding::summary)
-            .findFirst()
-            .or(() -> evidenceGap)
-            .orElse("a run was inconclusive");
+        : whyUnknown();
+  }
+
+  String whyUnknown() {
+    return findings.stream()
+        .map(Finding::summary)
+        .findFirst()
+        .or(() -> evidenceGap)
+        .orElse("a run was inconclusive");
   }
 
   /**
@@ -357,7 +361,7 @@ record HuntSummary(
         .closestApproaches()
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
-    lines.add(HuntScreen.progressLine(totals));
+    lines.add(progressLine(totals));
     if (isDetailed && record.evidence().inconclusive() > 0) {
       lines.add(
           NumberText.count(record.evidence().inconclusive(), "run")
@@ -427,5 +431,23 @@ record HuntSummary(
             .map(entry ->
                 ScreenText.nonBreaking(entry.getKey() + " " + NumberText.count(entry.getValue())))
             .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Returns the line that reports the finding of run {@code number}, where 0 denotes a regression
+   * run.
+   */
+  static String findingLine(long number, String summary) {
+    return (number == 0 ? "regression run: " : "run " + number + ": ") + summary;
+  }
+
+  /** Returns the line that counts the runs so far and their verdicts. */
+  public static String progressLine(HuntRecord.Totals totals) {
+    return "%s in %s: %s failed, %s inconclusive"
+        .formatted(
+            NumberText.count(totals.runs(), "run"),
+            Times.duration(Duration.ofMillis(totals.elapsedMillis()).toNanos()),
+            NumberText.count(totals.invalidRuns()),
+            NumberText.count(totals.unknownRuns()));
   }
 }

@@ -1,4 +1,4 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.series;
 
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;

@@ -1,4 +1,4 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.series;
 
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.harness.EnvironmentException;
@@ -22,24 +22,21 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SystemChoice;
-import dev.faultline.harness.series.FollowUps;
-import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.model.DetectionRates;
 import dev.faultline.harness.system.model.MeasuredDetection;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.FinishedRun;
-import dev.faultline.results.JsonFiles;
 import dev.faultline.results.OutputFile;
 import dev.faultline.results.OutputKind;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
-import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.SecretMask;
 import dev.faultline.results.text.ShellCommand;
@@ -58,7 +55,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a hunt: stores and shows the shortest run of each kind of finding, then the summary.
+ * Ends a hunt: stores the shortest run of each kind of finding, and writes the reports.
  *
  * @param commonOptions the options of all runs; null if shards are merged without their system
  * @param runsDirectory the directory in which the hunt and its runs are stored
@@ -66,20 +63,12 @@ import org.jspecify.annotations.Nullable;
  * @param skipsReruns whether there is no time to repeat a run that was not stored
  */
 record HuntReport(
-    FaultlineCommand command,
+    HuntDisplay display,
     HuntFile hunt,
     @Nullable GivenOptions commonOptions,
     Path runsDirectory,
     List<String> resumeArguments,
-    boolean skipsReruns,
-    Format format) {
-
-  enum Format {
-    BRIEF,
-    /** Also the run of each kind of violation, and the statistics. */
-    WITH_RUNS,
-    JSON
-  }
+    boolean skipsReruns) {
 
   static final String OTHER_RUNS_FILE = "other-runs.txt";
 
@@ -87,12 +76,12 @@ record HuntReport(
       "# Crash points that the hunt has not tried yet. 'faultline hunt --resume' continues with them.\n";
 
   /**
-   * Prints the report. A run that was not stored is repeated, which stores it.
+   * Writes the reports. A run that was not stored is repeated, which stores it.
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
    * @param followUps stores the runs that findings still lack
    */
-  HuntSummary show(
+  HuntOutcome write(
       Optional<RegressionFile> regressions,
       HuntNight night,
       Optional<FollowUps> followUps,
@@ -117,7 +106,7 @@ record HuntReport(
                 Comparator.comparing(HuntFinding::isViolation)
                     .thenComparing(each -> !each.needsPosix()))
             .toList()) {
-      findings.addFirst(show(finding, details));
+      findings.addFirst(describe(finding, details));
       Optional.ofNullable(findings.getFirst().directory())
           .ifPresent(run -> night.locate(finding.options(), Path.of(run)));
       if (finding.isViolation() && finding.number() > 0 && !isInjected && regressions.isPresent()) {
@@ -170,36 +159,22 @@ record HuntReport(
                     rates.expectedBugsFound(hunt.record().totals().runs()), rates.byBug().size()));
       }
     }
-    details.append(summary.describeLoggedErrors(style())).append('\n');
-    lines.forEach(line -> details.append(RunOutput.wrapListLine(line)).append('\n'));
+    details.append(summary.describeLoggedErrors(display.style())).append('\n');
+    lines.forEach(
+        line -> details.append(ScreenText.wrapListLine(line, display.columns())).append('\n'));
     SeriesReport report = summary.report(runsDirectory, resumeCommand());
     HuntPages.write(report, hunt.record(), details.toString());
-    if (format == Format.JSON) {
-      command.print(JsonFiles.toJson(summary.toJsonDocument()));
-    } else {
-      // Without findings, what matters is what has been tested. The violations of a hunt that an
-      // earlier release began are not in the assessment.
-      boolean isDetailed =
-          format == Format.WITH_RUNS
-              || summary.assessment().findings().isEmpty()
-              || (hunt.record().totals().invalidRuns() > 0
-                  && summary.assessment().openFindings().isEmpty());
-      command.print((isDetailed ? details + "\n" : "") + report.screen(style(), acceptedFile));
-    }
-    return summary;
+    return new HuntOutcome(
+        summary, details.toString(), report.screen(display.style(), acceptedFile));
   }
 
   private String resumeCommand() {
     List<String> resume = new ArrayList<>(List.of("hunt", "--resume"));
-    if (!runsDirectory.equals(HuntCommand.DEFAULT_RUNS_DIRECTORY)) {
+    if (!runsDirectory.equals(HuntOptions.DEFAULT_OUT)) {
       resume.addAll(List.of("--out", ShellCommand.portablePath(runsDirectory)));
     }
     resume.addAll(resumeArguments);
     return ShellCommand.of(resume);
-  }
-
-  private ScreenStyle style() {
-    return new RunOutput(command.err()).style();
   }
 
   /**
@@ -209,15 +184,16 @@ record HuntReport(
   static List<String> reproduceCommands(
       HuntFile hunt, long runNumber, SequencedMap<ScenarioKey<?>, String> options) {
     return runNumber == 0
-        ? ScenarioOptions.reproduceCommands(Map.of(), null, options)
-        : ScenarioOptions.reproduceCommands(hunt.options(), hunt.scenario().orElse(null), options);
+        ? new ScenarioSource(Map.of(), null).reproduceCommands(options)
+        : hunt.source().reproduceCommands(options);
   }
 
   /**
    * Describes a finding in {@code details}, repeating its run to store it if needed, and returns
    * its summary entry.
    */
-  private HuntSummary.Finding show(HuntFinding finding, StringBuilder details) throws IOException {
+  private HuntSummary.Finding describe(HuntFinding finding, StringBuilder details)
+      throws IOException {
     List<String> reproduceCommands = reproduceCommands(hunt, finding.number(), finding.options());
     Optional<RunDirectory> stored =
         Optional.ofNullable(finding.storedDirectory())
@@ -232,7 +208,7 @@ record HuntReport(
     Optional<String> directory = stored.map(run -> ShellCommand.portablePath(run.path()));
     if (checked.isPresent()) {
       stored.get().makeLatest();
-      details.append("\n" + checked.get().screen(style()));
+      details.append("\n" + checked.get().screen(display.style()));
     } else {
       details.append("\n" + verdict + "  " + finding.summary() + "\n");
       reproduceCommands.forEach(line -> addLabelled(details, "reproduce", line));
@@ -308,7 +284,7 @@ record HuntReport(
                 .formatted(finding.kind(), finding.otherRuns().size(), finding.runs()));
       }
       for (OtherRun run : finding.otherRuns()) {
-        lines.add("# " + HuntScreen.findingLine(run.number(), run.summary().replace('\n', ' ')));
+        lines.add("# " + HuntSummary.findingLine(run.number(), run.summary().replace('\n', ' ')));
         lines.addAll(reproduceCommands(hunt, run.number(), run.options()));
       }
     }
@@ -344,7 +320,7 @@ record HuntReport(
   private void addRegression(HuntFinding finding, RegressionFile regressions, StringBuilder details)
       throws IOException {
     if (hunt.scenario().isEmpty()
-        && !ScenarioOptions.reproduceCommands(hunt.options(), null, finding.options()).isEmpty()) {
+        && !hunt.source().reproduceCommands(finding.options()).isEmpty()) {
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
