@@ -14,7 +14,6 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.scenario.StoredOptions;
 import dev.faultline.results.JsonFiles;
-import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
@@ -137,44 +136,6 @@ public record HuntFile(
   private Map<ScenarioKey<?>, String> portableOptions() {
     return Maps.transformEntries(
         options, (key, text) -> Shard.withoutBuildDirectories(key.word(), text));
-  }
-
-  /**
-   * Copies the stored run of each finding and logged error of this merged hunt into {@code out}. A
-   * shard recorded a path on its own machine, so the run is looked up by name in the shard's
-   * directory.
-   */
-  public void copyRuns(Map<Path, HuntFile> shards, Path out) throws IOException {
-    for (HuntFinding finding : List.copyOf(record.findings())) {
-      record.replace(
-          finding.storedIn(copyRun(finding.number(), finding.storedDirectory(), shards, out)));
-    }
-    for (LoggedError error : record.loggedErrors()) {
-      record.replace(error.storedIn(copyRun(error.number(), error.storedDirectory(), shards, out)));
-    }
-  }
-
-  /** Returns the directory of the copy, or null if no shard has the run. */
-  private static @Nullable String copyRun(
-      long number, @Nullable String stored, Map<Path, HuntFile> shards, Path out)
-      throws IOException {
-    if (stored == null) {
-      return null;
-    }
-    String name = String.valueOf(Path.of(stored).getFileName());
-    for (Map.Entry<Path, HuntFile> shard : shards.entrySet()) {
-      RunDirectory source = new RunDirectory(shard.getKey().resolve(name));
-      HuntRecord results = shard.getValue().record;
-      boolean ranIt =
-          results.findings().stream().anyMatch(finding -> finding.number() == number)
-              || results.loggedErrors().stream().anyMatch(error -> error.number() == number);
-      if (ranIt && Files.exists(source.scenarioYaml())) {
-        Path copy = out.resolve(name + "-shard-" + shard.getValue().shard.number());
-        source.copyTo(copy);
-        return copy.toString();
-      }
-    }
-    return null;
   }
 
   /**

@@ -10,20 +10,15 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.checkers.logs.LogsChecker;
-import dev.faultline.harness.FileTree;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.results.RunDirectory;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.migration.FormerNames;
 import dev.faultline.results.text.NumberText;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -195,11 +190,8 @@ public final class HuntRecord {
     findings.forEach(finding -> this.findings.merge(finding.kind(), finding, HuntFinding::merge));
   }
 
-  /**
-   * Adds a run, and returns whether it is the first with its kind of finding. Only the shortest run
-   * of each kind, and the first run with each logged error, are kept on disk.
-   */
-  public boolean add(HuntedRun run) throws IOException {
+  /** Adds a run, and returns whether it is the first with its kind of finding. */
+  boolean add(HuntedRun run) {
     totals = totals.merge(Totals.of(run));
     evidenceOrNull = evidence().merge(run.evidence());
     exercisedOrNull = exercised().plus(run.exercised());
@@ -213,12 +205,10 @@ public final class HuntRecord {
             closestApproaches.merge(assertion, closest.value(), GuidanceValue::closer));
     LoggedError.allIn(run)
         .forEach(error -> loggedErrorsByKind.merge(error.kind(), error, LoggedError::plus));
-    boolean isFirst = addOutcome(run);
-    deleteIfUnused(run.storedDirectory().map(Path::toString).orElse(null));
-    return isFirst;
+    return addOutcome(run);
   }
 
-  private boolean addOutcome(HuntedRun run) throws IOException {
+  private boolean addOutcome(HuntedRun run) {
     if (run.run().foundNothing()) {
       if (run.isIndependent()) {
         metrics.add(run.run().metrics());
@@ -234,33 +224,7 @@ public final class HuntRecord {
     Map<String, Long> violations = new TreeMap<>();
     run.triage().unaccepted().forEach(violation -> violations.put(violation.shortName(), 1L));
     countViolations(finding.kind(), violations);
-    HuntFinding previous = findings.get(finding.kind());
-    HuntFinding merged = previous == null ? finding : previous.merge(finding);
-    findings.put(finding.kind(), merged);
-    if (previous != null) {
-      deleteIfUnused(previous.storedDirectory());
-    }
-    if (finding.storedDirectory() != null && merged.storedDirectory() != null) {
-      // 'latest' may point to a run that has just been deleted.
-      RunDirectory stored = new RunDirectory(Path.of(merged.storedDirectory()));
-      if (Files.exists(stored.historyNdjson())) {
-        stored.makeLatest();
-      }
-    }
-    return merged.runs() == 1;
-  }
-
-  private void deleteIfUnused(@Nullable String directory) throws IOException {
-    if (directory == null
-        || findings().stream().anyMatch(each -> directory.equals(each.storedDirectory()))
-        || loggedErrors().stream().anyMatch(each -> directory.equals(each.storedDirectory()))) {
-      return;
-    }
-    RunDirectory run = new RunDirectory(Path.of(directory));
-    // The path may come from an edited hunt.json, so check that it is a run directory.
-    if (Files.exists(run.planJson()) && Files.exists(run.scenarioYaml())) {
-      FileTree.delete(run.path());
-    }
+    return findings.merge(finding.kind(), finding, HuntFinding::merge).runs() == 1;
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.KeptRuns;
 import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RunIndex;
@@ -45,7 +46,7 @@ public final class HuntMerge {
     merged = HuntFile.merge(shards);
     merged.loadBaseline(out);
     try {
-      merged.copyRuns(shards, Files.createDirectories(out));
+      new KeptRuns(merged.record()).copyFrom(shards, Files.createDirectories(out));
       new RunIndex(out).merge(List.copyOf(shards.keySet()));
     } catch (IOException e) {
       throw new OutputDirectoryException("hunt", out, e);

@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntedRun;
+import dev.faultline.harness.hunt.KeptRuns;
 import dev.faultline.harness.hunt.RunIndex;
 import dev.faultline.harness.scenario.GivenOptions;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class HuntRecorder implements Hunt.Listener {
     for (Finding error : hunt.record().newLoggedErrors(run.run())) {
       display.printLine(HuntSummary.findingLine(run.number(), error.claim()));
     }
-    if (hunt.record().add(run)) {
+    if (new KeptRuns(hunt.record()).add(run)) {
       display.printLine(HuntSummary.findingLine(run.number(), run.summary()));
     }
     recordElapsed();

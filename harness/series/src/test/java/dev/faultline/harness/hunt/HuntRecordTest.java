@@ -29,9 +29,10 @@ class HuntRecordTest {
     }
     directory.makeLatest();
     EnvironmentException failure = new EnvironmentException("no leader", "Wait longer.");
-    record.add(
-        HuntedRun.failedToStart(number, new LinkedHashMap<>(), failure, true)
-            .storedIn(Optional.of(path), Optional.empty()));
+    new KeptRuns(record)
+        .add(
+            HuntedRun.failedToStart(number, new LinkedHashMap<>(), failure, true)
+                .storedIn(Optional.of(path), Optional.empty()));
     return path;
   }
 

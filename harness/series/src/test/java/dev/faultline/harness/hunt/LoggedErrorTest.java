@@ -76,7 +76,7 @@ class LoggedErrorTest {
     }
     HuntFile merged = HuntFile.merge(shards);
     Path out = Files.createDirectory(directory.resolve("merged"));
-    merged.copyRuns(shards, out);
+    new KeptRuns(merged.record()).copyFrom(shards, out);
     assertReports(merged, runs, out);
   }
 
@@ -117,11 +117,11 @@ class LoggedErrorTest {
       }
       unreported.add(run);
       if (unreported.size() == workers) {
-        hunt.record().add(unreported.remove());
+        new KeptRuns(hunt.record()).add(unreported.remove());
       }
     }
     for (HuntedRun run : unreported) {
-      hunt.record().add(run);
+      new KeptRuns(hunt.record()).add(run);
     }
     hunt.write(out);
   }
