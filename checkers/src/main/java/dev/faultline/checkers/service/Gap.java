@@ -30,20 +30,25 @@ public final class Gap {
 
   boolean wasRestarted;
 
-  /** The time from the last fault to the last success; negative if there was none since. */
-  private final long calmNanos;
+  private final boolean isSpontaneous;
 
-  Gap(Subject subject, Attempt firstFailure, long calmNanos) {
+  /**
+   * The time until which the last fault excuses failures, although the subject had served again.
+   */
+  private final long settledNanos;
+
+  Gap(Subject subject, Attempt firstFailure, boolean isSpontaneous, long disturbedUntilNanos) {
     this.subject = subject;
     this.startNanos = firstFailure.invokedNanos();
     this.lastFailure = firstFailure;
-    this.calmNanos = calmNanos;
+    this.isSpontaneous = isSpontaneous;
+    this.settledNanos = disturbedUntilNanos + SETTLING_NANOS;
   }
 
   void add(Attempt failure, boolean isUnexcused) {
-    if (isUnexcused && calmNanos >= SETTLING_NANOS) {
-      unexcusedNanos +=
-          Math.min(MAX_STEP_NANOS, failure.completedNanos() - lastFailure.completedNanos());
+    if (isUnexcused && isSpontaneous && failure.completedNanos() > settledNanos) {
+      long sinceNanos = Math.max(lastFailure.completedNanos(), settledNanos);
+      unexcusedNanos += Math.min(MAX_STEP_NANOS, failure.completedNanos() - sinceNanos);
     }
     failures++;
     lastFailure = failure;
@@ -60,7 +65,7 @@ public final class Gap {
 
   /** Returns whether the subject had served after the last fault, so that it is not recovering. */
   public boolean isSpontaneous() {
-    return calmNanos >= 0;
+    return isSpontaneous;
   }
 
   /** Returns whether its node has restarted since it began. */

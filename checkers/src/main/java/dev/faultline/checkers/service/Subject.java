@@ -88,9 +88,8 @@ final class Subject {
       boolean isNew = successes == 0 && failuresInARow == 1;
       long servedNanos = isNew ? failure.invokedNanos() : lastSuccessNanos;
       boolean isRecovering = successes == 0 && !isNew && disturbedUntilNanos > ServiceView.NEVER;
-      gap =
-          new Gap(
-              this, failure, isRecovering ? -1 : Math.max(0, servedNanos) - disturbedUntilNanos);
+      boolean isSpontaneous = !isRecovering && Math.max(0, servedNanos) >= disturbedUntilNanos;
+      gap = new Gap(this, failure, isSpontaneous, disturbedUntilNanos);
     }
     gapFailures++;
     gap.add(failure, isUnexcused && disturbedUntilNanos <= gap.startNanos);

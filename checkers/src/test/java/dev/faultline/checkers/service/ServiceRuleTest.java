@@ -27,6 +27,7 @@ class ServiceRuleTest {
     OUTAGE("order through n"),
     OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
     ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
+    LASTING_RELAPSE_SOON_AFTER_A_FAULT("order through n"),
     ELECTION(null),
     OUTAGE_DURING_A_FAULT(null),
     SLOW_RECOVERY(null),
@@ -52,6 +53,7 @@ class ServiceRuleTest {
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
         case SLOW_RECOVERY -> second >= 8 && second < 25;
         case RELAPSE_SOON_AFTER_A_FAULT -> isInPeriod;
+        case LASTING_RELAPSE_SOON_AFTER_A_FAULT -> second >= 10 && second < 22;
         case NEW_LEADER -> node != (second < 10 ? 1 : 2);
         case LOAD_SHEDDING -> random.nextInt(10) > 0;
       };
@@ -61,7 +63,7 @@ class ServiceRuleTest {
     int faultEnd() {
       return switch (this) {
         case OUTAGE_DURING_A_FAULT -> 18;
-        case SLOW_RECOVERY, RELAPSE_SOON_AFTER_A_FAULT -> 9;
+        case SLOW_RECOVERY, RELAPSE_SOON_AFTER_A_FAULT, LASTING_RELAPSE_SOON_AFTER_A_FAULT -> 9;
         default -> 0;
       };
     }
