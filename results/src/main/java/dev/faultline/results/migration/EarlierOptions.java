@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import tools.jackson.databind.util.StdConverter;
 
 /**
@@ -20,26 +19,26 @@ public final class EarlierOptions extends StdConverter<Map<String, String>, Map<
 
   /** From the original name to the current one. */
   private static final Map<String, String> KEYS =
-      Map.of(
+      pairs(
           "for", "fault-duration",
           "bookmarks", "progress-requests",
           "sleepers", "stalled-holders");
 
   private static final Map<String, String> SIMULATOR_FAULTS =
-      Map.ofEntries(
-          Map.entry("repetition", "duplication"),
-          Map.entry("flicker", "power-loss"),
-          Map.entry("leap", "clock-jump"),
-          Map.entry("outage", "disk-errors"),
-          Map.entry("decay", "bit-rot"),
-          Map.entry("tie", "split-votes"),
-          Map.entry("ambush", "targeted-faults"),
-          Map.entry("absence", "thread-stalls"),
-          Map.entry("statics", "static-field-races"),
-          Map.entry("blackout", "crash-after-write"),
-          Map.entry("silence", "idle-clients"),
-          Map.entry("operators", "concurrent-reconfiguration"),
-          Map.entry("coups", "leader-churn"));
+      pairs(
+          "repetition", "duplication",
+          "flicker", "power-loss",
+          "leap", "clock-jump",
+          "outage", "disk-errors",
+          "decay", "bit-rot",
+          "tie", "split-votes",
+          "ambush", "targeted-faults",
+          "absence", "thread-stalls",
+          "statics", "static-field-races",
+          "blackout", "crash-after-write",
+          "silence", "idle-clients",
+          "operators", "concurrent-reconfiguration",
+          "coups", "leader-churn");
 
   private static final Pattern NAME = Pattern.compile("[\\w-]+");
 
@@ -103,7 +102,17 @@ public final class EarlierOptions extends StdConverter<Map<String, String>, Map<
   }
 
   private static Map<String, String> inverse(Map<String, String> names) {
-    return names.keySet().stream().collect(Collectors.toMap(names::get, name -> name));
+    Map<String, String> inverse = new LinkedHashMap<>();
+    names.forEach((original, current) -> inverse.put(current, original));
+    return inverse;
+  }
+
+  private static Map<String, String> pairs(String... keysAndValues) {
+    Map<String, String> map = new LinkedHashMap<>();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      map.put(keysAndValues[i], keysAndValues[i + 1]);
+    }
+    return map;
   }
 
   private static String translateFaults(String key, String text, Map<String, String> names) {
