@@ -241,7 +241,9 @@ final class CheckCommand extends FaultlineCommand {
       throw new UserError(
           inapplicable,
           "cannot be used when checking transactions"
-              + (inapplicable.equals("--model") ? "; use --consistency-model instead" : ""));
+              + (inapplicable.equals("--model")
+                  ? "; use --consistency-model instead, or omit --initial-state and other options for transactions"
+                  : ""));
     }
   }
 
