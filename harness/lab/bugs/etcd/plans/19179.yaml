@@ -21,4 +21,4 @@ clients: pinned
 timeout: 1s
 keys: 1
 with: [lost-renames]
-seed: "0x920d88490e84cfd7"
+seed: 10
