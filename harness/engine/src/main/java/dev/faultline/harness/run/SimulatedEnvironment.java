@@ -292,7 +292,7 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   /**
-   * These faults strike messages between nodes, and syncs. They delay a single program only
+   * These faults affect messages between nodes, and syncs. They delay a single program only
    * briefly, unless they cut its power, which the history stores.
    */
   @Override
