@@ -1,6 +1,6 @@
 # A follower lags until it receives a snapshot, and restarts before it takes its own.
 cluster: simulated
-seed: 1
+seed: 2
 nodes: 3
 workload: ordered-list
 election: 400ms
