@@ -32,21 +32,32 @@ public final class Gap {
 
   private final boolean isSpontaneous;
 
+  /** The time of the last success before the gap. */
+  private final long servedNanos;
+
   /**
    * The time until which the last fault excuses failures, although the subject had served again.
    */
   private final long settledNanos;
 
-  Gap(Subject subject, Attempt firstFailure, boolean isSpontaneous, long disturbedUntilNanos) {
+  Gap(
+      Subject subject,
+      Attempt firstFailure,
+      boolean isSpontaneous,
+      long servedNanos,
+      long disturbedUntilNanos) {
     this.subject = subject;
     this.startNanos = firstFailure.invokedNanos();
     this.lastFailure = firstFailure;
     this.isSpontaneous = isSpontaneous;
+    this.servedNanos = servedNanos;
     this.settledNanos = disturbedUntilNanos + SETTLING_NANOS;
   }
 
   void add(Attempt failure, boolean isUnexcused) {
-    if (isUnexcused && isSpontaneous && failure.completedNanos() > settledNanos) {
+    // Requests that queued up during a fault can delay later ones for as long as the load lasts.
+    boolean mayBeBacklog = failure.isUnanswered() && servedNanos < settledNanos;
+    if (isUnexcused && isSpontaneous && !mayBeBacklog && failure.completedNanos() > settledNanos) {
       long sinceNanos = Math.max(lastFailure.completedNanos(), settledNanos);
       unexcusedNanos += Math.min(MAX_STEP_NANOS, failure.completedNanos() - sinceNanos);
     }

@@ -89,7 +89,7 @@ final class Subject {
       long servedNanos = isNew ? failure.invokedNanos() : lastSuccessNanos;
       boolean isRecovering = successes == 0 && !isNew && disturbedUntilNanos > ServiceView.NEVER;
       boolean isSpontaneous = !isRecovering && Math.max(0, servedNanos) >= disturbedUntilNanos;
-      gap = new Gap(this, failure, isSpontaneous, disturbedUntilNanos);
+      gap = new Gap(this, failure, isSpontaneous, Math.max(0, servedNanos), disturbedUntilNanos);
     }
     gapFailures++;
     gap.add(failure, isUnexcused && disturbedUntilNanos <= gap.startNanos);
