@@ -24,7 +24,7 @@ final class EdnTypes {
   private static final Set<String> FUNCTIONS =
       Set.of("r", "w", "append", "insert", "delete", "scan", "rp", "send", "poll");
 
-  private static final Set<String> REGISTER_FUNCTIONS = Set.of("read", "write", "cas");
+  static final Set<String> REGISTER_FUNCTIONS = Set.of("read", "write", "cas");
 
   private static final String TUPLE_TAG = "jepsen.independent.Tuple";
 

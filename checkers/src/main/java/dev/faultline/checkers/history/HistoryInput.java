@@ -1,7 +1,6 @@
 package dev.faultline.checkers.history;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -28,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Corrupt gzip data is rejected as malformed. Truncated gzip data, as a killed writer leaves
  * behind, is read as far as possible, and {@link #isTruncated} reports the truncation. A byte order
- * mark is skipped, and UTF-16 is converted to UTF-8. Other compression and binary formats are
- * rejected with a message that names the format.
+ * mark is skipped, and the text is converted if the mark is that of UTF-16. Other compression and
+ * binary formats are rejected with a message that names the format.
  */
 public final class HistoryInput extends FilterInputStream {
 
@@ -60,8 +58,6 @@ public final class HistoryInput extends FilterInputStream {
       257  7573746172    a tar archive         unpack it with tar -xf, and pass the history file inside
       0    4a455053454e  Jepsen's binary test.jepsen  pass the history.edn next to it
       """;
-
-  private static final String BOM = "\ufeff";
 
   /** The number of bytes that translators examine to recognize their input. */
   private static final int FIRST_TEXT_BYTES = 1 << 14;
@@ -207,9 +203,8 @@ public final class HistoryInput extends FilterInputStream {
     in.reset();
     String hex = HexFormat.of().formatHex(beginning);
     rejectUnsupported(file, hex);
-    Charset utf16 = utf16(beginning);
-    if (utf16 != null) {
-      return new ByteArrayInputStream(toUtf8(file, in, utf16));
+    if (hex.startsWith("feff") || hex.startsWith("fffe")) {
+      return new ByteArrayInputStream(fromUtf16(file, in));
     }
     in.skipNBytes(hex.startsWith(UTF_8_BOM_HEX) ? UTF_8_BOM_HEX.length() / 2 : 0);
     return in;
@@ -246,26 +241,13 @@ public final class HistoryInput extends FilterInputStream {
     }
   }
 
-  /**
-   * Detects UTF-16 from a byte order mark, or from the zero byte of a leading ASCII character.
-   * Returns null for other encodings.
-   */
-  private static @Nullable Charset utf16(byte[] beginning) {
-    if (beginning.length < 2) {
-      return null;
-    }
-    int first = beginning[0] & 0xff;
-    int second = beginning[1] & 0xff;
-    if ((first == 0xfe && second == 0xff) || (first == 0 && second != 0)) {
-      return UTF_16BE;
-    }
-    return (first == 0xff && second == 0xfe) || (first != 0 && second == 0) ? UTF_16LE : null;
-  }
-
-  private static byte[] toUtf8(Path file, InputStream in, Charset charset) throws IOException {
+  private static byte[] fromUtf16(Path file, InputStream in) throws IOException {
     try (in) {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
-      return text.substring(text.startsWith(BOM) ? 1 : 0).getBytes(UTF_8);
+      return UTF_16
+          .newDecoder()
+          .decode(ByteBuffer.wrap(in.readAllBytes()))
+          .toString()
+          .getBytes(UTF_8);
     } catch (CharacterCodingException e) {
       HistoryFormatException error =
           new HistoryFormatException(

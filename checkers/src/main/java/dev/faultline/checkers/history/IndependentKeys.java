@@ -48,7 +48,7 @@ final class IndependentKeys {
     }
     isRuledOut = statesKey || event.key() != null;
     String f = Synonyms.canonical(event.f());
-    hasOnlyRegisters &= f.equals("read") || f.equals("write") || f.equals("cas");
+    hasOnlyRegisters &= EdnTypes.REGISTER_FUNCTIONS.contains(f);
     if (event.type() != EventType.INVOKE) {
       if (processesPendingWithoutKey.remove(event.process()) && event.type() == EventType.OK) {
         hasReadWithoutKey = true;

@@ -26,7 +26,7 @@ record MappedRow(Mapping mapping, Json[] fields) {
 
   private static final Set<String> MAY_BE_REFUSED =
       Set.of("cas", "add", "remove", "acquire", "release");
-  private static final Set<String> IGNORE_SUMS = Set.of("counter", "number-register");
+  private static final Set<String> COUNTERS = Set.of("counter", "number-register");
 
   private static final OperationError MISMATCH =
       new OperationError(OperationError.COMPARE_FAILED, "another value was there", true);
@@ -120,10 +120,11 @@ record MappedRow(Mapping mapping, Json[] fields) {
       return argument;
     }
     Json value = EventSyntax.padShortReads(result.in(fields, mapping.absent()));
-    String model = mapping.model().orElse("");
     if (value instanceof Json.Int
-        && IGNORE_SUMS.contains(model)
-        && Synonyms.canonical(f).equals("add")) {
+        && Synonyms.canonical(f).equals("add")
+        && COUNTERS.contains(mapping.modelWords().getFirst())
+        && !returnsSums()) {
+      String model = mapping.modelWords().getFirst();
       throw new IllegalHistoryException(
           result.fieldName(),
           "the model %s ignores the result of %s".formatted(model, f),
@@ -154,11 +155,17 @@ record MappedRow(Mapping mapping, Json[] fields) {
   }
 
   private boolean needsResult(String f) {
-    String model = mapping.model().orElse("");
+    List<String> model = mapping.modelWords();
     return READS.contains(f)
-        || (model.equals("map") && !f.equals("cas"))
-        || (model.startsWith("map=") && model.replace("existed", "delete").contains(f))
-        || (f.equals("add") && (model.endsWith("=after") || model.endsWith("=before")));
+        || (model.getFirst().equals("map")
+            && (model.size() == 1
+                ? !f.equals("cas")
+                : model.contains(f) || (f.equals("delete") && model.contains("existed"))))
+        || (f.equals("add") && returnsSums());
+  }
+
+  private boolean returnsSums() {
+    return mapping.modelWords().contains("after") || mapping.modelWords().contains("before");
   }
 
   static EventType typeOf(Mapping.Outcome outcome, String f) {

@@ -1,11 +1,15 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is first updated.
  *
  * @param answer how to interpret a number returned by {@code add}
- * @param start the initial value, or {@link Register#INFERRED} for the value that each key shows
- *     before its first addition
+ * @param start the initial value, or {@link Register#ANY} if it is unknown
  */
 record Counter(Answer answer, Json start) implements BuiltInModel<BigInteger>, ObjectAlgorithm {
 
@@ -48,6 +51,9 @@ record Counter(Answer answer, Json start) implements BuiltInModel<BigInteger>, O
   private static final String ADD_AND_GET = "add-and-get";
   static final String READ = "read";
 
+  /** The approximate memory for each initial value to try, while their number doubles. */
+  private static final int BYTES_PER_START = 512;
+
   @Override
   public String name() {
     return "counter" + answer.modelNameSuffix;
@@ -58,26 +64,59 @@ record Counter(Answer answer, Json start) implements BuiltInModel<BigInteger>, O
     return Objects.requireNonNullElse(Integers.fromJson(start), BigInteger.ZERO);
   }
 
-  /** Returns this model specialized to the key whose operations start at {@code invocations}. */
-  Counter in(History history, int[] invocations) {
-    if (!start.equals(Register.INFERRED)) {
-      return this;
+  @Override
+  public String description() {
+    String parameter = start.equals(Register.ANY) ? FOUND : JsonWriter.toString(start);
+    return start.equals(Json.of(0))
+        ? name()
+        : name() + (answer == Answer.NOTHING ? "=" : ",") + parameter;
+  }
+
+  /**
+   * The first sum that a client saw is the initial value plus the additions before it. So there is
+   * one value to try for each total of the additions that may or may not have come before it.
+   */
+  @Override
+  public List<Counter> possibleStarts(KeyHistory key, Limits limits) {
+    if (!start.equals(Register.ANY)) {
+      return List.of(this);
     }
-    KeyHistory recorded = new KeyHistory(history, this, invocations);
-    int firstAnswer = Operations.NEVER;
-    Json found = Json.of(0);
-    for (int invocation : invocations) {
-      TimedOperation operation = recorded.operation(invocation);
-      Call call = operation.call();
-      if (!operation.isFailed() && !isReadOnly(call)) {
-        return new Counter(answer, firstAnswer < invocation ? found : Json.of(0));
-      }
-      if (call.result() instanceof Json.Int && operation.completion() < firstAnswer) {
-        firstAnswer = operation.completion();
-        found = call.result();
+    List<TimedOperation> operations =
+        key.all(limits).stream()
+            .filter(operation -> !operation.isFailed() && problem(operation.call()) == null)
+            .toList();
+    TimedOperation first =
+        operations.stream()
+            .filter(operation -> revealsSum(operation.call()))
+            .min(Comparator.comparingInt(TimedOperation::completion))
+            .orElse(null);
+    BigInteger sum = first == null ? null : Integers.fromJson(sum(first.call()));
+    if (first == null || sum == null) {
+      return List.of(new Counter(answer));
+    }
+    Set<BigInteger> totals = new LinkedHashSet<>(List.of(BigInteger.ZERO));
+    for (TimedOperation operation : operations) {
+      BigInteger amount = amount(operation.call());
+      if (operation.equals(first) || operation.precedes(first)) {
+        sum = sum.subtract(amount);
+      } else if (!first.precedes(operation)) {
+        totals.addAll(totals.stream().map(amount::add).toList());
+        limits.check();
+        if (totals.size() > limits.memoryBytes() / BYTES_PER_START) {
+          throw new Limits.BudgetExceededException();
+        }
       }
     }
-    return new Counter(answer, found);
+    return totals.stream()
+        .map(sum::subtract)
+        .map(value -> new Counter(answer, Integers.toJson(value)))
+        .toList();
+  }
+
+  private BigInteger amount(Call call) {
+    return call.argument() instanceof Json.Int(long amount) && !isReadOnly(call)
+        ? BigInteger.valueOf(amount)
+        : BigInteger.ZERO;
   }
 
   @Override
@@ -89,10 +128,7 @@ record Counter(Answer answer, Json start) implements BuiltInModel<BigInteger>, O
 
   @Override
   public @Nullable BigInteger step(BigInteger state, Call call) {
-    BigInteger next =
-        call.argument() instanceof Json.Int(long amount) && !isReadOnly(call)
-            ? state.add(BigInteger.valueOf(amount))
-            : state;
+    BigInteger next = state.add(amount(call));
     return revealsSum(call) && !next.equals(Integers.fromJson(sum(call))) ? null : next;
   }
 

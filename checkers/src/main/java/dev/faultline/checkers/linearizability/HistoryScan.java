@@ -69,7 +69,7 @@ final class HistoryScan implements HistoryReader.EventVisitor {
       }
       return;
     }
-    models.observe(event.process(), event.type(), event.f(), event.value());
+    models.observe(event.process(), event.type(), event.f(), key, event.value());
     clientOperationCount += event.type() == EventType.INVOKE ? 1 : 0;
     if (key != null && !key.equals(lastKey)) {
       lastKey = key;

@@ -104,9 +104,8 @@ public record KeyHistory(History history, Model<?> model, int[] invocations, Bit
         completion < 0 || indeterminate.get(invocation) ? EventType.INFO : history.type(completion);
     if (completionType == EventType.FAIL
         && hasError(completion, OperationError.KEY_ABSENT)
-        && (model instanceof Register
-            || model instanceof MapEntry
-            || model instanceof NumberRegister)) {
+        && model instanceof BuiltInModel<?> builtIn
+        && builtIn.readsAbsentKeyAsNull()) {
       Call read = new Call("read", Json.NULL, Json.NULL, Call.Answer.OK);
       return new TimedOperation(invocation, completion, model.normalize(read, 0));
     }

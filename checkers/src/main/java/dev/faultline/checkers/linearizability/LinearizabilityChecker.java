@@ -111,13 +111,6 @@ public final class LinearizabilityChecker implements Checker {
   }
 
   /**
-   * Returns this checker unchanged. The option is obsolete: each key is checked by a single thread.
-   */
-  public LinearizabilityChecker withThreadsWithinKeys() {
-    return this;
-  }
-
-  /**
    * Returns a copy of this checker that implements {@link #classify} with {@code newClassifier}.
    */
   public LinearizabilityChecker classifiedBy(BiFunction<Finding, History, Finding> newClassifier) {

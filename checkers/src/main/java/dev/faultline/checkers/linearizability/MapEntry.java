@@ -33,6 +33,13 @@ record MapEntry(List<String> returning, Set<Json> absent) implements BuiltInMode
   }
 
   @Override
+  public String description() {
+    return returning.containsAll(List.of("write", "delete"))
+        ? name()
+        : name() + "=" + String.join(",", returning);
+  }
+
+  @Override
   public Json initial() {
     return Json.NULL;
   }
@@ -98,6 +105,11 @@ record MapEntry(List<String> returning, Set<Json> absent) implements BuiltInMode
         || (f.equals("delete")
             && returning.contains(EXISTED)
             && (call.result() instanceof Json.Bool || call.result() instanceof Json.Int));
+  }
+
+  @Override
+  public boolean readsAbsentKeyAsNull() {
+    return true;
   }
 
   @Override

@@ -1,19 +1,14 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.SyntaxException;
-import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.ModelTable;
-import dev.faultline.checkers.recognition.Recognition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of built-in models, which are selected by name. */
@@ -23,34 +18,34 @@ public final class Models {
    * An entry in the registry.
    *
    * @param operations a description of the model's functions and values
-   * @param factory creates the model from its parameter, which is {@link Json#NULL} if none was
+   * @param factory creates the model from its parameter, which is the empty string if none was
    *     given; returns empty if the parameter is invalid
    */
   private record Entry(
-      String name, String operations, Function<Json, Optional<? extends Model<?>>> factory) {}
+      String name, String operations, Function<String, Optional<? extends Model<?>>> factory) {}
 
   private static final List<Entry> ENTRIES =
       List.of(
           new Entry(
               "cas-register",
-              "read, write v, cas [old, new]; cas-register=0 starts at 0,"
-                  + " cas-register=found at each key's existing value",
-              initial -> Optional.of(new Register("cas-register", true, initial))),
+              "read, write v, cas [old, new]; cas-register=0 starts at 0, cas-register=found at any value",
+              text -> start(text).map(initial -> new Register("cas-register", true, initial))),
           new Entry(
               "register",
               "read, write v",
-              initial -> Optional.of(new Register("register", false, initial))),
+              text -> start(text).map(initial -> new Register("register", false, initial))),
           parameterlessEntry(
               new VersionedRegister(),
               "cas-register whose results include the key's version, as in etcd"),
           new Entry(
               "multi-register",
               "txn [[\"r\", k, null], [\"w\", k, v]] over several registers",
-              initial -> Optional.of(new MultiRegister(initial))),
+              text -> value(text).map(MultiRegister::new)),
           parameterlessEntry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
-          parameterlessEntry(
-              new MapEntry(List.of("write", "delete", "append")),
-              "a register whose write, delete and append return the previous value; with map=existed, only delete returns a flag"),
+          new Entry(
+              "map",
+              "a register whose write, delete and append return the previous value; with map=existed, only delete returns a flag",
+              Models::map),
           parameterlessEntry(
               Semaphore.mutex(),
               "acquire, release; any client may release; mutex=spurious may refuse any call"),
@@ -70,7 +65,7 @@ public final class Models {
               "acquire -> token, release; tokens must increase"),
           new Entry(
               "counter",
-              "add n, add-and-get n, read; counter=10 starts at 10, counter=found at the value read before the first add",
+              "add n, add-and-get n, read; counter=10 starts at 10, counter=found at any value",
               start -> counter(Counter.Answer.NOTHING, start)),
           new Entry(
               "counter=after",
@@ -113,27 +108,49 @@ public final class Models {
     return new Entry(
         model.name(),
         operationsDescription,
-        parameter -> parameter instanceof Json.Null ? Optional.of(model) : Optional.empty());
+        parameter -> parameter.isEmpty() ? Optional.of(model) : Optional.empty());
   }
 
-  private static Optional<Model<?>> counter(Counter.Answer answer, Json start) {
-    return start instanceof Json.Int || start.equals(Register.INFERRED)
-        ? Optional.of(new Counter(answer, start))
-        : Optional.<Model<?>>of(new Counter(answer)).filter(unused -> start instanceof Json.Null);
+  /**
+   * Parses a parameter that is a JSON value, and null by default. Returns empty if it is invalid.
+   */
+  private static Optional<Json> value(String parameter) {
+    try {
+      return Optional.of(parameter.isEmpty() ? Json.NULL : JsonReader.parse(parameter));
+    } catch (SyntaxException notJson) {
+      return Optional.empty();
+    }
   }
 
-  private static Optional<Model<?>> bank(String name, Json total) {
-    return total instanceof Json.Null || total instanceof Json.Int
-        ? Optional.of(new Bank(name, total, name.startsWith("overdraft")))
-        : Optional.empty();
+  private static Optional<Json> start(String parameter) {
+    return parameter.equals(BuiltInModel.FOUND) ? Optional.of(Register.ANY) : value(parameter);
+  }
+
+  private static Optional<Counter> counter(Counter.Answer answer, String parameter) {
+    return start(parameter.isEmpty() ? "0" : parameter)
+        .filter(start -> start instanceof Json.Int || start.equals(Register.ANY))
+        .map(start -> new Counter(answer, start));
+  }
+
+  private static Optional<MapEntry> map(String parameter) {
+    return Optional.of(
+            List.of((parameter.isEmpty() ? "write,delete,append" : parameter).split(",", -1)))
+        .filter(MapEntry.PARAMETERS::containsAll)
+        .map(MapEntry::new);
+  }
+
+  private static Optional<Bank> bank(String name, String parameter) {
+    return value(parameter)
+        .filter(total -> total instanceof Json.Null || total instanceof Json.Int)
+        .map(total -> new Bank(name, total, name.startsWith("overdraft")));
   }
 
   /**
    * Parses a semaphore's number of permits, which is unlimited by default. Returns empty if it is
    * invalid.
    */
-  private static Optional<Integer> permits(Json parameter) {
-    return switch (parameter) {
+  private static Optional<Integer> permits(String parameter) {
+    return switch (value(parameter).orElse(Json.of(0))) {
       case Json.Null unused -> Optional.of(Semaphore.UNLIMITED);
       case Json.Int(long permits) when permits > 0 && permits < Semaphore.UNLIMITED ->
           Optional.of((int) permits);
@@ -145,44 +162,29 @@ public final class Models {
    * Returns the model called {@code name}, or empty if the name or its parameter is invalid.
    *
    * <p>Some models accept a parameter after the name. For a register it is the initial value
-   * ({@code cas-register=0}), which defaults to null; {@code cas-register=found} infers each key's
-   * initial value from the first value read. A counter takes its initial value in the same way
-   * ({@code counter=10}, {@code counter=after,10}). For a bank it is the total balance ({@code
-   * bank=100}), which defaults to the total of the first read. For a semaphore it is the number of
-   * permits ({@code semaphore=3}), which defaults to unlimited. A lock or semaphore that may refuse
-   * any call takes {@code spurious} as its last parameter ({@code mutex=spurious}, {@code
-   * semaphore=3,spurious}).
+   * ({@code cas-register=0}), which defaults to null; with {@code cas-register=found}, each key may
+   * start with any value. A counter takes its initial value in the same way ({@code counter=10},
+   * {@code counter=after,10}). For a bank it is the total balance ({@code bank=100}), which
+   * defaults to the total of the first read. For a semaphore it is the number of permits ({@code
+   * semaphore=3}), which defaults to unlimited. A lock or semaphore that may refuse any call takes
+   * {@code spurious} as its last parameter ({@code mutex=spurious}, {@code semaphore=3,spurious}).
    */
   public static Optional<Model<?>> named(String name) {
-    int equals = name.indexOf('=');
-    if (equals < 0 || names().contains(name)) {
-      return createModel(name, Json.NULL);
+    String strict = name.replaceFirst("[=,]" + Lock.SPURIOUS + "$", "");
+    if (!strict.equals(name)) {
+      return named(strict)
+          .filter(Lock.class::isInstance)
+          .map(lock -> ((Lock<?>) lock).withSpuriousRefusals());
     }
-    int lastSeparator = Math.max(equals, name.indexOf(','));
-    if (name.substring(lastSeparator + 1).equals(Lock.SPURIOUS)) {
-      return named(name.substring(0, lastSeparator))
-          .flatMap(model ->
-              model instanceof Lock<?> lock
-                  ? Optional.of(lock.withSpuriousRefusals())
-                  : Optional.empty());
+    // The entry "counter=after" follows "counter", and takes precedence.
+    for (Entry entry : ENTRIES.reversed()) {
+      String prefix = entry.name() + (entry.name().contains("=") ? "," : "=");
+      if (name.equals(entry.name()) || (name.startsWith(prefix) && !name.equals(prefix))) {
+        String parameter = name.substring(Math.min(prefix.length(), name.length()));
+        return entry.factory().apply(parameter).map(model -> model);
+      }
     }
-    if (name.startsWith("map=")) {
-      List<String> returning = List.of(name.substring(equals + 1).split(",", -1));
-      return MapEntry.PARAMETERS.containsAll(returning)
-          ? Optional.of(new MapEntry(returning))
-          : Optional.empty();
-    }
-    int end = name.matches("counter=(after|before),.*") ? lastSeparator : equals;
-    String parameter = name.substring(end + 1);
-    if (parameter.equals("found")) {
-      return createModel(name.substring(0, end), Register.INFERRED)
-          .filter(model -> model instanceof Register || model instanceof Counter);
-    }
-    try {
-      return createModel(name.substring(0, end), JsonReader.parse(parameter));
-    } catch (SyntaxException notJson) {
-      return Optional.empty();
-    }
+    return Optional.empty();
   }
 
   /**
@@ -218,37 +220,5 @@ public final class Models {
     Map<String, String> descriptions = new LinkedHashMap<>();
     ENTRIES.forEach(entry -> descriptions.put(entry.name(), entry.operations()));
     return descriptions;
-  }
-
-  /**
-   * Returns the name of the model that best matches the operations in {@code history}, or {@code
-   * cas-register} if none matches.
-   *
-   * <p>If several models match, returns the most permissive one, so that no history is rejected
-   * that another match would accept. {@link dev.faultline.checkers.automatic.AutomaticChecker}
-   * considers all matches.
-   */
-  public static String suggestedFor(History history) {
-    return suggestedFor(ModelTable.recognise(history));
-  }
-
-  /** Returns the name of the most permissive model among the candidates of {@code recognition}. */
-  static String suggestedFor(Recognition recognition) {
-    return recognition.candidates().stream()
-        .flatMap(candidate ->
-            switch (candidate) {
-              case Candidate.Linearizable(String name, String unused) -> Stream.of(name);
-              case Candidate.Transactional unused -> Stream.of("multi-register");
-              case Candidate.WithChecker unused -> Stream.<String>empty();
-            })
-        .reduce((first, last) -> last.matches(".*=(found|0)") ? first : last)
-        .orElse("cas-register");
-  }
-
-  private static Optional<Model<?>> createModel(String name, Json parameter) {
-    return ENTRIES.stream()
-        .filter(entry -> entry.name().equals(name))
-        .findFirst()
-        .flatMap(entry -> entry.factory().apply(parameter));
   }
 }

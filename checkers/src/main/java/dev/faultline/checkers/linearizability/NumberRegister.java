@@ -25,6 +25,11 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
   }
 
   @Override
+  public String description() {
+    return name();
+  }
+
+  @Override
   public Json initial() {
     return REGISTER.initial();
   }
@@ -69,6 +74,11 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
 
   private boolean isAddition(Call call) {
     return !counter.isReadOnly(call) && counter.problem(call) == null;
+  }
+
+  @Override
+  public boolean readsAbsentKeyAsNull() {
+    return true;
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -180,25 +181,20 @@ final class ParallelKeyCheck {
 
   private void decideAndReportKey(int[] invocations, Limits limits, Consumer<KeyResult> onTimeout) {
     String name = history.key(invocations[0]);
-    Model<?> model =
-        switch (checker.model) {
-          case Register register -> register.in(history, invocations);
-          case Counter counter -> counter.in(history, invocations);
-          case MapEntry map -> map.withAbsent(unusedValues.unwrittenZeros);
-          default -> checker.model;
-        };
-    KeyHistory recorded = new KeyHistory(history, model, invocations, unusedValues.indeterminate);
-    Operations operations;
+    Decision decision;
     try {
-      operations = recorded.encode(limits);
+      decision = decide(invocations, limits);
     } catch (BudgetExceededException unused) {
       onTimeout.accept(budgetExceededResult(invocations, false));
       return;
     }
+    KeyHistory recorded = decision.key();
+    Model<?> model = recorded.model();
+    Operations operations = decision.operations();
     if (operations.hasCompletedOperation()) {
       report.markOperationCompleted();
     }
-    SearchResult result = Linearization.decide(operations, limits);
+    SearchResult result = decision.result();
     if (result instanceof SearchResult.Linearizable
         && model instanceof Lock<?> lock
         && !lock.refusesSpuriously()) {
@@ -238,12 +234,56 @@ final class ParallelKeyCheck {
         if (report.selectForExplanation(rank)) {
           Limits overallLimits = new Limits(deadlineNanos, memoryBytes, checker.clock);
           report.addExplanation(
-              evidence.ofViolation(operations, completion, overallLimits, report::addShrinkStats),
+              evidence.ofViolation(
+                  operations,
+                  completion,
+                  overallLimits,
+                  (kept, states) -> report.addShrinkStats(rank, kept, states)),
               rank);
         }
         report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }
+  }
+
+  /** The result of checking a key from one initial state. */
+  private record Decision(KeyHistory key, Operations operations, SearchResult result) {
+
+    /** Returns the completion at which the key fails, or the largest int if none is known. */
+    int failsAt() {
+      return result instanceof SearchResult.NotLinearizable violation
+          ? violation.completion()
+          : Integer.MAX_VALUE;
+    }
+  }
+
+  /**
+   * Checks a key from each initial state that it may have had, until one is not refuted. If all
+   * are, returns the result of the one that explains the longest prefix of the history.
+   */
+  private Decision decide(int[] invocations, Limits limits) {
+    Model<?> model =
+        checker.model instanceof MapEntry map
+            ? map.withAbsent(unusedValues.unwrittenZeros)
+            : checker.model;
+    KeyHistory declared = new KeyHistory(history, model, invocations, unusedValues.indeterminate);
+    Decision best = null;
+    for (Model<?> start :
+        model instanceof BuiltInModel<?> builtIn
+            ? builtIn.possibleStarts(declared, limits)
+            : List.of(model)) {
+      if (best != null) {
+        limits.check();
+      }
+      KeyHistory key = new KeyHistory(history, start, invocations, unusedValues.indeterminate);
+      Operations operations = key.encode(limits);
+      Decision next = new Decision(key, operations, Linearization.decide(operations, limits));
+      if (!(next.result() instanceof SearchResult.NotLinearizable)) {
+        return next;
+      }
+      best = best == null || next.failsAt() > best.failsAt() ? next : best;
+    }
+    return Objects.requireNonNull(best);
   }
 
   /**

@@ -4,14 +4,14 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,51 +41,36 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
         : call;
   }
 
-  /**
-   * A placeholder for an initial value that may differ between keys and is inferred from each key's
-   * reads.
-   */
-  public static final Json INFERRED = new Json.Obj(Map.of("found", Json.NULL));
+  /** The initial value of a key that may start with any value. No operation writes or reads it. */
+  static final Json ANY = new Json.Obj(Map.of(FOUND, Json.NULL));
+
+  @Override
+  public String description() {
+    return initial.equals(ANY) ? name + "=" + FOUND : BuiltInModel.super.description();
+  }
 
   /**
-   * Returns this model specialized to the key whose operations start at {@code invocations}. If the
-   * initial value is {@code INFERRED}, it becomes the first value observed such that no write of
-   * that value was invoked before the observation completed, and no write at all completed before
-   * the observation was invoked. Otherwise it becomes null.
+   * Once a call has shown or replaced the initial value, later calls cannot choose it. So the
+   * values to try are those that the calls until then require, and one that equals no other.
    */
-  public Register in(History history, int[] invocations) {
-    if (!initial.equals(INFERRED)) {
-      return this;
+  @Override
+  public List<Register> possibleStarts(KeyHistory key, Limits limits) {
+    if (!initial.equals(ANY)) {
+      return List.of(this);
     }
-    KeyHistory recorded = new KeyHistory(history, this, invocations);
-    Map<Json, Integer> written = new HashMap<>();
-    List<TimedOperation> observations = new ArrayList<>();
-    int firstWriteCompletion = Operations.NEVER;
-    for (int invocation : invocations) {
-      TimedOperation operation = recorded.operation(invocation);
-      Call call = operation.call();
-      if (operation.isFailed() || problem(call) != null) {
-        continue;
-      }
-      RegisterAccess access = access(call);
-      if (access.leaves() != null) {
-        written.putIfAbsent(access.leaves(), invocation);
-        firstWriteCompletion = Math.min(firstWriteCompletion, operation.completion());
-      }
-      if (access.needs() != null && call.answer() == Call.Answer.OK) {
-        observations.add(operation);
+    Set<Json> starts = new LinkedHashSet<>();
+    int settled = Operations.NEVER;
+    for (int i = 0; i < key.invocations().length && key.invocations()[i] < settled; i++) {
+      TimedOperation operation = key.operation(key.invocations()[i]);
+      if (!operation.isFailed() && problem(operation.call()) == null) {
+        Optional.ofNullable(access(operation.call()).needs()).ifPresent(starts::add);
+        if (operation.call().answer() == Call.Answer.OK) {
+          settled = Math.min(settled, operation.completion());
+        }
       }
     }
-    observations.sort(Comparator.comparingInt(TimedOperation::completion));
-    for (TimedOperation observation : observations) {
-      Json value = access(observation.call()).needs();
-      if (value != null
-          && observation.invocation() < firstWriteCompletion
-          && written.getOrDefault(value, Operations.NEVER) > observation.completion()) {
-        return new Register(name, withCas, value);
-      }
-    }
-    return new Register(name, withCas, Json.NULL);
+    starts.addAll(List.of(Json.NULL, ANY));
+    return starts.stream().map(start -> new Register(name, withCas, start)).toList();
   }
 
   /**
@@ -94,7 +79,7 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
    */
   Optional<Register> withInitialAsAbsent(History history, int[] invocations) {
     return !initial.equals(deletedValue)
-            && !initial.equals(INFERRED)
+            && !initial.equals(ANY)
             && Arrays.stream(invocations)
                 .anyMatch(invocation -> Synonyms.canonical(history.f(invocation)).equals(DELETE))
         ? Optional.of(new Register(name, withCas, initial, initial))
@@ -111,6 +96,11 @@ record Register(String name, boolean withCas, Json initial, Json deletedValue)
       return null;
     }
     return access.leaves() == null ? state : access.leaves();
+  }
+
+  @Override
+  public boolean readsAbsentKeyAsNull() {
+    return true;
   }
 
   @Override

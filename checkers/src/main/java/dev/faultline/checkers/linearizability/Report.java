@@ -7,11 +7,11 @@ import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +45,9 @@ final class Report {
    */
   private final TreeMap<Long, Optional<Finding>> explanations = new TreeMap<>();
 
+  /** The number of operations that shrinking left of each of these violations, by rank. */
+  private final Map<Long, Integer> keptOperations = new HashMap<>();
+
   private final List<Finding> lostMessageFindings = new ArrayList<>();
   private int keyCount;
   private @Nullable String unusedArgument;
@@ -57,7 +60,7 @@ final class Report {
   private @Nullable String firstUnknownReason;
   private long totalStatesExplored;
   private long peakBytes;
-  private int counterexampleOperations;
+
   private final Map<String, Json> linearizationsByKey = new TreeMap<>();
   private final List<Json> keysWithoutOrder = new ArrayList<>();
   private @Nullable UnsupportedCallException unsupportedCall;
@@ -146,8 +149,8 @@ final class Report {
     keysWithoutOrder.add(Json.of(key == null ? "" : key));
   }
 
-  synchronized void addShrinkStats(int retainedOperationCount, long statesExplored) {
-    counterexampleOperations += retainedOperationCount;
+  synchronized void addShrinkStats(long rank, int keptCount, long statesExplored) {
+    keptOperations.put(rank, keptCount);
     totalStatesExplored += statesExplored;
   }
 
@@ -206,7 +209,7 @@ final class Report {
     return result(
         Verdict.valid(),
         (model instanceof Bank ? "constant total as " : "linearizable as ")
-            + modelDescription()
+            + (model instanceof BuiltInModel<?> builtIn ? builtIn.description() : model.name())
             + ": "
             + Plurals.of(operationCount, "operation")
             + " on "
@@ -218,24 +221,6 @@ final class Report {
                     + " redelivered, which the model allows"));
   }
 
-  /** Returns the model's name, followed by a map's parameters or a non-null initial value. */
-  private String modelDescription() {
-    if (model instanceof MapEntry map && !map.returning().containsAll(List.of("write", "delete"))) {
-      return "map=" + String.join(",", map.returning());
-    }
-    Json initial =
-        switch (model) {
-          case Counter counter -> counter.start().equals(Json.of(0)) ? Json.NULL : counter.start();
-          case NumberRegister unused -> Json.NULL;
-          default -> model.initial() instanceof Json value ? value : Json.NULL;
-        };
-    return initial instanceof Json.Null
-        ? model.name()
-        : model.name()
-            + (model.name().contains("=") ? "," : "=")
-            + (initial.equals(Register.INFERRED) ? "found" : JsonWriter.toString(initial));
-  }
-
   synchronized CheckResult result(Verdict verdict, String summary) {
     Map<String, Json> details = new LinkedHashMap<>();
     details.put("model", Json.of(model.name()));
@@ -244,7 +229,9 @@ final class Report {
     details.put("statesExplored", Json.of(totalStatesExplored));
     details.put("invalidKeys", Json.of(violatingKeyCount));
     details.put("unknownKeys", Json.of(undecidedKeyCount));
-    details.put("keptOperations", Json.of(counterexampleOperations));
+    keptOperations.keySet().retainAll(explanations.keySet());
+    details.put(
+        "keptOperations", Json.of(keptOperations.values().stream().mapToInt(count -> count).sum()));
 
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));

@@ -152,6 +152,11 @@ public record Mapping(
     return new MappingParser(document).compile(/* isVerbatim= */ false);
   }
 
+  /** Returns the name of the model, which is empty if there is none, followed by its parameters. */
+  public List<String> modelWords() {
+    return List.of(model.orElse("").replace('=', ',').split(",", -1));
+  }
+
   /** Returns this mapping for a model that the user has written. */
   public Mapping verbatim() {
     return new MappingParser(document).compile(/* isVerbatim= */ true);

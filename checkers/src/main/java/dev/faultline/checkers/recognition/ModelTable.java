@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the models of a history by its function names. See the package documentation. This class
@@ -44,8 +46,7 @@ public final class ModelTable {
   private static final List<Candidate> REGISTERS =
       List.of(
           new Linearizable("cas-register", "keys start empty; with cas-register=0, as 0"),
-          new Linearizable(
-              "cas-register=found", "each key starts with a value read before any write"));
+          new Linearizable("cas-register=found", "each key starts with any value"));
 
   /** The models of register transactions whose written values need not be unique. */
   public static final List<Candidate> MULTI_REGISTERS =
@@ -58,6 +59,9 @@ public final class ModelTable {
           new Linearizable("bank=100", "the total of Jepsen's test; name another after the ="),
           new Linearizable("bank", "the first read determines the total"),
           new Linearizable("overdraft-bank", "balances may also be negative"));
+
+  private static final Candidate SET =
+      new Linearizable("set", "elements are added, and reads return lists");
 
   private static final List<Candidate> QUEUES =
       List.of(
@@ -89,6 +93,13 @@ public final class ModelTable {
   private final Set<String> steps = new HashSet<>();
 
   private final Map<Integer, Json> pendingArguments = new HashMap<>();
+
+  /** The keys to which a client has tried to add something. */
+  private final Set<@Nullable String> keysAddedTo = new HashSet<>();
+
+  /** Whether a counter, set or queue returned data before any client tried to add to it. */
+  private boolean isPreloaded;
+
   private boolean hasOnlyTransactions = true;
   private boolean hasSendOrPoll;
   private boolean updatesReturnValues;
@@ -109,7 +120,7 @@ public final class ModelTable {
     Recognition recognition = table.recognition();
     return history.declaredModel().isEmpty() || table.workload().isPresent()
         ? recognition
-        : new Recognition(List.of(), recognition.functions());
+        : new Recognition(List.of(), recognition.functions(), false);
   }
 
   /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
@@ -133,17 +144,25 @@ public final class ModelTable {
     ModelTable table = new ModelTable();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
-        table.observe(history.process(i), history.type(i), history.f(i), history.value(i));
+        table.observe(
+            history.process(i), history.type(i), history.f(i), history.key(i), history.value(i));
       }
     }
     return table;
   }
 
   /** Records the next client event, whose {@code value} is an argument or a result. */
-  public void observe(int process, EventType type, String name, Json value) {
+  public void observe(int process, EventType type, String name, @Nullable String key, Json value) {
     String f = standardByName.computeIfAbsent(name, ModelTable::standardName);
     hasSendOrPoll |= KafkaChecker.sendsOrPolls(Synonyms.canonical(name), value);
     boolean isUpdate = isUpdate(f);
+    switch (f) {
+      case "add", "add-and-get", "enqueue" -> keysAddedTo.add(key);
+      case "read", "dequeue", "drain" ->
+          isPreloaded |=
+              type == EventType.OK && !Members.isZero(value) && !keysAddedTo.contains(key);
+      default -> {}
+    }
     if (type == EventType.INVOKE) {
       hasOnlyTransactions &= addSteps(value) || (f.equals("init") && value instanceof Json.Obj);
       writesCollections |=
@@ -196,9 +215,12 @@ public final class ModelTable {
 
   /** Returns the models of the events seen so far. */
   public Recognition recognition() {
+    List<Candidate> candidates = standardByName.isEmpty() ? List.of() : candidates();
+    boolean lacksStart =
+        isPreloaded
+            && candidates.stream().anyMatch(model -> model.equals(SET) || QUEUES.contains(model));
     return new Recognition(
-        standardByName.isEmpty() ? List.of() : candidates(),
-        new TreeSet<>(standardByName.keySet()));
+        lacksStart ? List.of() : candidates, new TreeSet<>(standardByName.keySet()), lacksStart);
   }
 
   private Optional<Workload> workload() {
@@ -239,22 +261,23 @@ public final class ModelTable {
       return readsCollections && !writesCollections ? List.of() : REGISTERS;
     }
     Candidate counter = new Linearizable("counter", "starts at 0; with counter=10, at 10");
-    Candidate found = new Linearizable("counter=found", "starts with a value read before any add");
+    List<Candidate> counters =
+        isPreloaded
+            ? List.of(counter, new Linearizable("counter=found", "starts with any value"))
+            : List.of(counter);
     if (callsOnly("add read add-and-get") && calls("add-and-get")) {
-      return List.of(counter, found);
+      return counters;
     }
     if (callsOnly("add read") && readsScalars && !readsCollections) {
-      return List.of(
-          counter,
-          found,
-          new WithChecker(
-              new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO), EVENTUAL));
+      Checker eventual = new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO);
+      return Stream.concat(counters.stream(), Stream.of(new WithChecker(eventual, EVENTUAL)))
+          .toList();
     }
     if (callsOnly("add read remove contains") && !readsScalars) {
-      Candidate set = new Linearizable("set", "elements are added, and reads return lists");
+
       return callsOnly("add read") && calls("read")
-          ? List.of(set, new WithChecker(new EventualChecker("g-set", Duration.ZERO), EVENTUAL))
-          : List.of(set);
+          ? List.of(SET, new WithChecker(new EventualChecker("g-set", Duration.ZERO), EVENTUAL))
+          : List.of(SET);
     }
     if (callsOnly("get put append") && calls("append")) {
       return List.of(new Linearizable("append-kv", "Porcupine's get, put and append of strings"));

@@ -138,6 +138,8 @@ class MappingTest {
           set     | , result: .reslt | true | no row has the result .reslt
           set     | ''               | true | .r may be the result of this add
           counter | , result: .r     | 7    | the model counter ignores the result of add
+          counter=10 | , result: .r  | 7    | the model counter ignores the result of add
+          counter=after,10 | ''      | 7    | the model needs the result of add
           """)
   void aResultIsNotLostByAMistake(String model, String result, String recorded, String message) {
     String mapping =

@@ -12,6 +12,9 @@ import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recognition.Candidate;
+import dev.faultline.checkers.recognition.ModelTable;
+import dev.faultline.checkers.recognition.Recognition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -350,7 +353,7 @@ class LargeHistoryTest {
   private static String whole(Path file) throws IOException {
     try {
       History history = HistoryReader.read(file);
-      return describe(checker(Models.suggestedFor(history)).check(history, BUDGET))
+      return describe(checker(ModelTable.recognise(history)).check(history, BUDGET))
           + (history.isCutOff() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();
@@ -362,11 +365,20 @@ class LargeHistoryTest {
       LargeHistory history =
           LargeHistory.scan(
               file, Set.of(), BUDGET.time(), sizes(BUDGET, memoryAnEvent), System::nanoTime);
-      return describe(history.check(checker(Models.suggestedFor(history.recognition()))))
+      return describe(history.check(checker(history.recognition())))
           + (history.isTruncated() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();
     }
+  }
+
+  private static LinearizabilityChecker checker(Recognition recognition) {
+    return checker(
+        recognition.candidates().stream()
+            .filter(Candidate.Linearizable.class::isInstance)
+            .map(Candidate::name)
+            .findFirst()
+            .orElse("cas-register"));
   }
 
   private static LinearizabilityChecker checker(String model) {

@@ -26,9 +26,9 @@ class ReportTest {
   void addsUpWhatWasFoundOfEachKey() {
     report.addResult(key("a", 3, new SearchResult.Linearizable(10, 500)));
     violated(key("b", 4, new SearchResult.NotLinearizable(7, 20, 900)), finding("b", 6, 7));
-    report.addShrinkStats(2, 5);
+    report.addShrinkStats(0, 2, 5);
     report.addResult(key("c", 5, new SearchResult.NotLinearizable(9, 40, 700)));
-    report.addShrinkStats(3, 100);
+    report.addShrinkStats(1, 3, 100); // No longer among those that are explained.
     gaveUp("d", false);
     nanos.set(60 * MILLI);
     CheckResult result = report.result();
@@ -43,7 +43,7 @@ class ReportTest {
                     "statesExplored", Json.of(10 + 20 + 5 + 40 + 100 + 1_234),
                     "invalidKeys", Json.of(2),
                     "unknownKeys", Json.of(1),
-                    "keptOperations", Json.of(5))));
+                    "keptOperations", Json.of(2))));
     assertThat(result.elapsedNanos()).isEqualTo(20 * MILLI);
     assertThat(result.peakBytes()).isEqualTo(900);
   }

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.history.HistoryReader;
@@ -254,7 +255,7 @@ final class CheckBenchmark extends LabCommand {
 
   /** Checks {@code history}, and returns the elapsed time in nanoseconds. */
   private static long check(History history) {
-    return checker(Models.suggestedFor(history)).check(history, Budget.standard()).elapsedNanos();
+    return new AutomaticChecker().check(history, Budget.standard()).elapsedNanos();
   }
 
   /**
