@@ -8,7 +8,9 @@ import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +36,34 @@ class LargeSearchTest {
       txns.then("0 ok append x " + i).then("1 ok r x []");
     }
     assertSerializable(txns);
+  }
+
+  @Test
+  void hundredsOfCausalSessionsThatAreListedOneAfterAnother() {
+    Random random = new Random(1);
+    int[] state = new int[10_000];
+    Map<Integer, List<String>> sessions = new TreeMap<>();
+    for (int i = 0; i < 30_000; i++) {
+      List<String> steps = new ArrayList<>();
+      for (int key : random.ints(8, 0, state.length).toArray()) {
+        steps.add(
+            random.nextInt(3) == 0
+                ? "w " + key + " " + ++state[key]
+                : "r " + key + " " + (state[key] == 0 ? null : state[key]));
+      }
+      int session = random.nextInt(300);
+      sessions
+          .computeIfAbsent(session, unused -> new ArrayList<>())
+          .add(session + " ok " + String.join(";", steps));
+    }
+    Txns txns = new Txns(Workload.WR);
+    sessions.values().forEach(session -> session.forEach(txns::then));
+
+    assertThat(verdict(txns, ConsistencyModel.STRONG_SESSION_CAUSAL, 256L << 20))
+        .isEqualTo(Verdict.valid());
+    assertThat(verdict(txns, ConsistencyModel.STRONG_SESSION_CAUSAL, 1L << 20))
+        .as("without memory for vector clocks")
+        .isInstanceOf(Verdict.Unknown.class);
   }
 
   /**
@@ -72,16 +102,15 @@ class LargeSearchTest {
   }
 
   private static void assertSerializable(Txns txns) {
+    assertThat(verdict(txns, ConsistencyModel.SERIALIZABLE, 256L << 20)).isEqualTo(Verdict.valid());
+  }
+
+  private static Verdict verdict(Txns txns, ConsistencyModel model, long memoryBytes) {
     // The clock advances whenever it is read, so the budget is a number of steps.
     long[] ticks = {0};
     Deadline deadline = new Deadline(20_000, () -> ticks[0]++);
-    assertThat(
-            TransactionAnalysis.complete(
-                    txns.transactions(),
-                    TransactionOptions.of(ConsistencyModel.SERIALIZABLE),
-                    deadline,
-                    256L << 20)
-                .verdict())
-        .isEqualTo(Verdict.valid());
+    return TransactionAnalysis.complete(
+            txns.transactions(), TransactionOptions.of(model), deadline, memoryBytes)
+        .verdict();
   }
 }

@@ -89,7 +89,7 @@ public final class OrderSearch {
 
   private Solver newSolver(CommittedHistory subhistory, Level targetLevel) {
     return targetLevel.isWeak() && subhistory.ambiguousReads.isEmpty()
-        ? new VisibilitySaturation(subhistory, targetLevel, deadline)
+        ? new VisibilitySaturation(subhistory, targetLevel, deadline, memoryBytes)
         : new Portfolio(subhistory, targetLevel, deadline, memoryBytes);
   }
 

@@ -36,7 +36,7 @@ final class Portfolio implements Solver {
     this.memoryBytes = memoryBytes;
     requestedLevelSolver =
         level.isWeak()
-            ? new SourceSearch(history, level, deadline)
+            ? new SourceSearch(history, level, deadline, memoryBytes)
             : new PolygraphSolver(history, level, deadline, memoryBytes);
   }
 

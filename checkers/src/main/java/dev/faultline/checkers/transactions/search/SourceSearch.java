@@ -27,6 +27,7 @@ final class SourceSearch implements ResumableSolver {
   private final CommittedHistory history;
   private final Level level;
   private final Deadline deadline;
+  private final long memoryBytes;
 
   /** The ambiguous reads, each with its current source alone. */
   private final List<AmbiguousRead> chosen = new ArrayList<>();
@@ -44,7 +45,8 @@ final class SourceSearch implements ResumableSolver {
   private boolean isDone;
   private long attempts;
 
-  SourceSearch(CommittedHistory history, Level level, Deadline deadline) {
+  SourceSearch(CommittedHistory history, Level level, Deadline deadline, long memoryBytes) {
+    this.memoryBytes = memoryBytes;
     this.history = history;
     this.level = level;
     this.deadline = deadline;
@@ -67,7 +69,8 @@ final class SourceSearch implements ResumableSolver {
     long cost = 4L * (history.writer.length + history.source.length + chosen.size());
     for (long remaining = steps; remaining > 0 && !isDone; remaining -= cost) {
       attempts++;
-      Solver solver = new VisibilitySaturation(history.withResolvedReads(chosen), level, deadline);
+      Solver solver =
+          new VisibilitySaturation(history.withResolvedReads(chosen), level, deadline, memoryBytes);
       Schedule schedule = solver.solve();
       if (schedule != null) {
         solution =
@@ -91,7 +94,8 @@ final class SourceSearch implements ResumableSolver {
       Integer index = indexes.get(needed.get(i).operation());
       if (index != null) {
         AmbiguousRead read = needed.remove(i);
-        if (new VisibilitySaturation(part.withResolvedReads(needed), level, deadline).solve()
+        if (new VisibilitySaturation(part.withResolvedReads(needed), level, deadline, memoryBytes)
+                .solve()
             != null) {
           needed.add(i, read);
           causes.set(index);

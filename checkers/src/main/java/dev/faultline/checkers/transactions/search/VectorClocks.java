@@ -12,11 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class VectorClocks {
 
-  private static final int MAX_SESSIONS = 256;
-
-  /** Limits the clocks to 64 MB. */
-  private static final int MAX_ENTRIES = 1 << 24;
-
   private final int[] sessionOf;
   private final int sessionCount;
 
@@ -33,12 +28,17 @@ final class VectorClocks {
   }
 
   /**
-   * Returns the clocks, or null if the history has too many sessions or appends to lists.
+   * Returns the clocks, or null if they would exceed {@code maxEntries} or the history appends to
+   * lists.
    *
    * @param order a topological order of the reads and sessions
    */
   static @Nullable VectorClocks of(
-      CommittedHistory history, int[] sessionPredecessor, int[] order, Deadline deadline) {
+      CommittedHistory history,
+      int[] sessionPredecessor,
+      int[] order,
+      int maxEntries,
+      Deadline deadline) {
     if (IntStream.of(history.previous).anyMatch(write -> write != NONE)) {
       return null;
     }
@@ -56,8 +56,7 @@ final class VectorClocks {
       }
     }
     int sessionCount = lastOfSession.size();
-    if (sessionCount > MAX_SESSIONS
-        || (long) sessionCount * history.transactionCount > MAX_ENTRIES) {
+    if ((long) sessionCount * history.transactionCount > maxEntries) {
       return null;
     }
     VectorClocks result = new VectorClocks(sessionOf, sessionCount);

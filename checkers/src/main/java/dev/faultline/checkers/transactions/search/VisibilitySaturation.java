@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * only if its key is overwritten between T1 and the reader, and only that stretch of the order is
  * searched for visible writers. The edges found are added and the graph is sorted again, until no
  * read violates the axiom. Every round adds a new edge. For causal consistency, {@link
- * VectorClocks} replace most of these searches.
+ * VectorClocks} replace most of these searches, once the searches have cost as much as the clocks
+ * would.
  */
 final class VisibilitySaturation implements Solver {
 
@@ -33,6 +34,12 @@ final class VisibilitySaturation implements Solver {
    * each.
    */
   private static final int MAX_MISSED_WRITES = 64;
+
+  /** Clocks up to this size are built before any search. */
+  private static final int MIN_CLOCK_ENTRIES = 1 << 20;
+
+  /** The number of entries of clocks that can be computed in the time of one step of a search. */
+  private static final int CLOCK_ENTRIES_PER_STEP = 8;
 
   private final CommittedHistory history;
   private final Level level;
@@ -54,6 +61,12 @@ final class VisibilitySaturation implements Solver {
   private final int[] nextWrite;
 
   private @Nullable VectorClocks clocks;
+  private final int maxClockEntries;
+
+  /** The size of the clocks that were last tried, and that which the searches have paid for. */
+  private long triedClockEntries;
+
+  private long paidClockEntries = MIN_CLOCK_ENTRIES;
 
   /** The transactions that are visible to the current reader. */
   private final IntArrayList visible = new IntArrayList();
@@ -73,7 +86,9 @@ final class VisibilitySaturation implements Solver {
   /** The transactions involved in the proof that no order exists. */
   private final BitSet core = new BitSet();
 
-  VisibilitySaturation(CommittedHistory history, Level level, Deadline deadline) {
+  VisibilitySaturation(CommittedHistory history, Level level, Deadline deadline, long memoryBytes) {
+    boolean usesClocks = level.reads() == Reads.CAUSAL && level.hasSessionOrder();
+    maxClockEntries = usesClocks ? (int) Math.min(memoryBytes / Integer.BYTES, 1 << 30) : 0;
     this.history = history;
     this.level = level;
     this.deadline = deadline;
@@ -91,14 +106,13 @@ final class VisibilitySaturation implements Solver {
   @Override
   public @Nullable Schedule solve() {
     int[] order = graph.sort();
-    if (order != null && level.reads() == Reads.CAUSAL && level.hasSessionOrder()) {
-      clocks = VectorClocks.of(history, sessionPredecessor, order, deadline);
-    }
+
     while (order != null && level.reads() != Reads.COMMITTED) {
       int before = addedEdgeCount;
       rounds++;
       indexPositionsAndOverwrites(order);
       for (examinedInRound = 0; examinedInRound < order.length; examinedInRound++) {
+        buildClocksIfPaidFor(order);
         if (!examine(order[examinedInRound])) {
           return null;
         }
@@ -113,6 +127,16 @@ final class VisibilitySaturation implements Solver {
       return null;
     }
     return graph.schedule(order);
+  }
+
+  private void buildClocksIfPaidFor(int[] order) {
+    if (clocks == null
+        && triedClockEntries < maxClockEntries
+        && paidClockEntries >= 2 * triedClockEntries) {
+      triedClockEntries = Math.min(paidClockEntries, maxClockEntries);
+      clocks =
+          VectorClocks.of(history, sessionPredecessor, order, (int) triedClockEntries, deadline);
+    }
   }
 
   private void indexPositionsAndOverwrites(int[] order) {
@@ -258,6 +282,7 @@ final class VisibilitySaturation implements Solver {
 
   private void markVisible(int transaction, int observedBy) {
     deadline.check();
+    paidClockEntries += CLOCK_ENTRIES_PER_STEP;
     if (reached[transaction] != searchId) {
       reached[transaction] = searchId;
       observer[transaction] = observedBy;
