@@ -1,5 +1,7 @@
 package dev.faultline.checkers.transactions.search;
 
+import java.util.Arrays;
+
 import com.carrotsearch.hppc.IntArrayList;
 
 /** An immutable relation between dense integers, in compressed sparse row form. */
@@ -31,6 +33,12 @@ final class Adjacency {
   /** Returns the index just past the last value of {@code row}. */
   int end(int row) {
     return rowStartOffsets[row + 1];
+  }
+
+  /** Returns the first index in a strictly ascending range whose value is at least {@code value}. */
+  int lowerBound(int from, int to, int value) {
+    int index = Arrays.binarySearch(values, from, to, value);
+    return index < 0 ? -index - 1 : index;
   }
 
   int get(int index) {

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.transactions.search;
 
+import java.util.Arrays;
+
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
 import com.carrotsearch.hppc.IntArrayList;
@@ -21,7 +23,25 @@ final class VectorClocks {
    */
   private final int[] clocks;
 
-  private VectorClocks(int[] sessionOf, int sessionCount) {
+  /** The transactions of each session, in order. The index of a transaction here is its rank. */
+  private final Adjacency bySession;
+
+  /** The ranks of the writers of each key, in ascending order. */
+  private final Adjacency writerRanks;
+
+  private VectorClocks(CommittedHistory history, int[] order, int[] sessionOf, int sessionCount) {
+    int[] sessions = Arrays.stream(order).map(t -> sessionOf[t]).toArray();
+    bySession = new Adjacency(sessionCount, IntArrayList.from(sessions), IntArrayList.from(order));
+    IntArrayList keys = new IntArrayList();
+    IntArrayList ranks = new IntArrayList();
+    for (int rank = 0; rank < order.length; rank++) {
+      int t = bySession.get(rank);
+      for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
+        keys.add(history.key[write]);
+        ranks.add(rank);
+      }
+    }
+    writerRanks = new Adjacency(history.keys, keys, ranks);
     this.sessionOf = sessionOf;
     this.sessionCount = sessionCount;
     this.clocks = new int[sessionOf.length * sessionCount];
@@ -59,7 +79,7 @@ final class VectorClocks {
     if ((long) sessionCount * history.transactionCount > maxEntries) {
       return null;
     }
-    VectorClocks result = new VectorClocks(sessionOf, sessionCount);
+    VectorClocks result = new VectorClocks(history, order, sessionOf, sessionCount);
     for (int t : order) {
       deadline.check();
       result.mergeClockInto(sessionPredecessor[t], t);
@@ -75,6 +95,26 @@ final class VectorClocks {
   boolean isVisible(int writer, int reader) {
     int session = sessionOf[writer];
     return clocks[writer * sessionCount + session] <= clocks[reader * sessionCount + session];
+  }
+
+  /**
+   * Returns the last writer of {@code key} in each session that causally precedes {@code reader}.
+   * Every other visible writer precedes one of these (Møldrup and Pavlogiannis, PLDI 2025).
+   */
+  IntArrayList lastVisibleWriters(int key, int reader) {
+    IntArrayList writers = new IntArrayList();
+    int end = writerRanks.end(key);
+    for (int first = writerRanks.start(key); first < end; ) {
+      int session = sessionOf[bySession.get(writerRanks.get(first))];
+      int seen = clocks[reader * sessionCount + session] - (session == sessionOf[reader] ? 1 : 0);
+      int limit = Math.min(end, first + bySession.end(session) - bySession.start(session));
+      int unseen = writerRanks.lowerBound(first, limit, bySession.start(session) + seen);
+      if (unseen > first) {
+        writers.add(bySession.get(writerRanks.get(unseen - 1)));
+      }
+      first = writerRanks.lowerBound(unseen, limit, bySession.end(session));
+    }
+    return writers;
   }
 
   private void mergeClockInto(int observedTransaction, int observingTransaction) {

@@ -30,8 +30,7 @@ final class VisibilitySaturation implements Solver {
   private static final int NOT_OVERWRITTEN = Integer.MAX_VALUE;
 
   /**
-   * If a read missed more writes than this, searching its past is likely to be cheaper than testing
-   * each.
+   * If a read missed more writes than this, asking each session is likely to be cheaper than testing each.
    */
   private static final int MAX_MISSED_WRITES = 64;
 
@@ -198,27 +197,40 @@ final class VisibilitySaturation implements Solver {
   }
 
   /**
-   * Adds the same edges as {@link #examine}. Returns false if that method has to search after all.
+   * Adds edges that imply those of {@link #examine}. Returns false if the reader saw an initial
+   * state although a write was visible, because only a search finds the path to that write.
    */
   private boolean examineWithClocks(int reader, VectorClocks causalOrder) {
-    deadline.check();
     for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
+      deadline.check();
       int source = history.source[read];
-      int missed = 0;
-      for (int write = source; overwrittenAt[write] < position[reader]; write = nextWrite[write]) {
-        int other = history.writer[nextWrite[write]];
-        boolean isVisible =
-            causalOrder.isVisible(other, reader)
-                && !history.scans.mayBeStale(history.readOperation[read]);
-        if (++missed > MAX_MISSED_WRITES || (isVisible && history.isInitial(source))) {
-          return false;
-        }
-        if (isVisible) {
+      if (overwrittenAt[source] >= position[reader] || history.scans.mayBeStale(history.readOperation[read])) {
+        continue;
+      }
+      IntArrayList others = missedWriters(source, reader, causalOrder);
+      for (int i = 0; i < others.size(); i++) {
+        int other = others.get(i);
+        if (position[other] >= overwrittenAt[source] && causalOrder.isVisible(other, reader)) {
+          if (history.isInitial(source)) {
+            return false;
+          }
           addCommitOrderEdge(other, history.writer[source], reader);
         }
       }
     }
     return true;
+  }
+
+  /** Returns the writers between {@code source} and its reader, or enough to stand for them all. */
+  private IntArrayList missedWriters(int source, int reader, VectorClocks causalOrder) {
+    IntArrayList writers = new IntArrayList();
+    for (int write = source; overwrittenAt[write] < position[reader]; write = nextWrite[write]) {
+      if (writers.size() == MAX_MISSED_WRITES) {
+        return causalOrder.lastVisibleWriters(history.key[source], reader);
+      }
+      writers.add(history.writer[nextWrite[write]]);
+    }
+    return writers;
   }
 
   private void addCommitOrderEdge(int earlier, int later, int causingReader) {
