@@ -116,10 +116,6 @@ public final class CombinedVerdict {
   /** Explains how to name the model of a history whose functions have none. */
   public static String describeMissingModel(Recognition recognition) {
     List<String> models = Models.supporting(recognition.functions());
-    if (recognition.isPreloaded()) {
-      return "data is returned before any is added; record the updates that loaded it, or, if the system started empty, name the model with --model or in a mapping: "
-          + String.join(", ", models);
-    }
     return "the operations %s do not determine a model; %s"
         .formatted(
             String.join(", ", recognition.functions()),
@@ -220,7 +216,7 @@ public final class CombinedVerdict {
       }
       CheckResult searched =
           of(
-              new Recognition(ModelTable.MULTI_REGISTERS, new TreeSet<>(), false),
+              new Recognition(ModelTable.MULTI_REGISTERS, new TreeSet<>()),
               budget,
               (candidate, remaining) -> {
                 LinearizabilityChecker search =

@@ -212,10 +212,8 @@ final class CounterTracker extends StateTracker {
                     sums.acknowledgedSum,
                     indeterminateCount == 0
                         ? ""
-                        : ", or with %s of unknown outcome to %s"
-                            .formatted(
-                                Plurals.of(indeterminateCount, "addition"),
-                                formatRange(sums.minFinal, sums.maxFinal)));
+                        : ", and the %s of unknown outcome cannot make up the difference"
+                            .formatted(Plurals.of(indeterminateCount, "addition")));
     findings.add(findingFactory.violation(EventualAnomaly.WRONG_SUM, key, claim, event));
   }
 

@@ -159,8 +159,12 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
           "no node was read %d s or more after the last change and the last fault"
               .formatted(convergenceTime.toSeconds());
     }
-    return "%s; end the history with a read of each node, or give the convergence time in seconds, as in --model %s=1"
-        .formatted(reason, name);
+    return reason
+        + "; end the history with a read of each node"
+        + (convergenceTime.isZero()
+            ? ""
+            : ", or give a shorter convergence time, as in --model %s=%d"
+                .formatted(name, convergenceTime.toSeconds() / 2));
   }
 
   /** Accumulates the expected content of the store, event by event, and checks reads against it. */

@@ -259,6 +259,27 @@ public final class HistoryBuilder {
   }
 
   /**
+   * Returns {@code history} after {@code events}, which belong to a new client called {@code name}.
+   * Their {@linkplain History#place places} are negative, and the others keep theirs.
+   */
+  public static History prepend(List<Event> events, String name, History history) {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.origin = history.origin().orElse(null);
+    builder.declaredModel = history.declaredModel();
+    Map<Integer, String> names =
+        new HashMap<>(history instanceof Columns built ? built.processNames : Map.of());
+    names.put(Integer.MAX_VALUE, name);
+    int[] places = new int[events.size() + history.size()];
+    for (int i = -events.size(); i < history.size(); i++) {
+      Event event =
+          i < 0 ? events.get(events.size() + i).withProcess(Integer.MAX_VALUE) : history.event(i);
+      places[builder.append(event)] = i < 0 ? i : history.place(i);
+    }
+    return builder
+    .new Columns(places, history.hasTimes(), TimeScale.NANOS, false, null, names, null);
+  }
+
+  /**
    * Returns the raw timestamp of event {@code index}, before conversion to nanoseconds since the
    * start of the run.
    *

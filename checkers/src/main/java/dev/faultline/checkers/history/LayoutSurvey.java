@@ -7,6 +7,8 @@ import dev.faultline.checkers.mapping.Fields;
 import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -69,18 +71,28 @@ final class LayoutSurvey {
     });
   }
 
-  /** Finds an array of objects in the first object, unless that object is a row itself. */
+  /** Finds an array of objects within the first object, unless that object is a row itself. */
   private static String wrappedRows(String beginning) {
-    Matcher array =
-        Pattern.compile("(?:\"([\\w-]+)\"\\s*:|:([\\w-]+)\\s)\\s*[\\[(]+\\s*\\{")
-            .matcher(beginning);
     if (!beginning.stripLeading().startsWith("{")) {
       return "";
     }
+    Matcher brace =
+        Pattern.compile("(?:(?:\"([\\w-]+)\"\\s*:|:([\\w-]+)\\s)\\s*([\\[(]*)\\s*)?\\{|}")
+            .matcher(beginning);
+    Deque<String> path = new ArrayDeque<>();
     String first = "";
-    while (array.find() && !HistoryFormat.containsEvent(beginning.substring(0, array.start()))) {
-      String rows = "rows: ." + array.group(array.group(1) == null ? 2 : 1) + "\n";
-      first = first.isEmpty() || rows.matches("(?is).*(op|hist|event|record).*") ? rows : first;
+    while (brace.find() && !HistoryFormat.containsEvent(beginning.substring(0, brace.start()))) {
+      String name = brace.group(brace.group(1) == null ? 2 : 1);
+      if (brace.group().equals("}")) {
+        path.pollLast();
+      } else {
+        path.add(name == null ? "" : "." + name);
+      }
+      if (name != null
+          && !brace.group(3).isEmpty()
+          && (first.isEmpty() || name.matches("(?i).*(op|hist|event|record).*"))) {
+        first = "rows: " + String.join("", path) + "\n";
+      }
     }
     return first;
   }

@@ -194,7 +194,12 @@ final class KeyEvidence {
             explanation.sentence() + (name == null || namesKey ? "" : " (key " + name + ")"));
     int impossible = Objects.requireNonNullElse(explanation.impossible(), blocked).invocation();
     return new Finding(
-            Finding.Severity.VIOLATION, kind, claim, name, List.copyOf(events), List.of())
+            Finding.Severity.VIOLATION,
+            kind,
+            claim,
+            name,
+            List.copyOf(events.tailSet(0)),
+            List.of())
         .with(
             About.NOTHING.withFormerly(
                 explanation.legacyKind() == kind ? "" : explanation.legacyKind().word()))

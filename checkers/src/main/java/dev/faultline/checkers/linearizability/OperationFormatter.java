@@ -104,6 +104,9 @@ final class OperationFormatter {
 
   /** Formats the time of {@code event}, or its position if the history has no timestamps. */
   public String timeOf(int event) {
+    if (history.place(event) < 0) {
+      return "the start";
+    }
     return hasTimestamps ? Times.instant(history.timeNanos(event)) : "#" + history.place(event);
   }
 

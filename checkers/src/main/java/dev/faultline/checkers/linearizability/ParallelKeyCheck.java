@@ -38,6 +38,7 @@ final class ParallelKeyCheck {
   private static final long BYTES_PER_OPERATION = 48;
 
   private final History history;
+  private final Model<?> model;
   private final long memoryBytes;
   private final long deadlineNanos;
   private final Report report;
@@ -52,14 +53,18 @@ final class ParallelKeyCheck {
   /** Set to cancel the remaining work when a check throws or the calling thread is interrupted. */
   private volatile boolean stopped;
 
-  ParallelKeyCheck(History history, LinearizabilityChecker checker, Limits limits, Report report) {
+  ParallelKeyCheck(History recorded, LinearizabilityChecker checker, Limits limits, Report report) {
     this.checker = checker;
-    this.history = history;
+    history =
+        checker.model instanceof Preloaded<?> preloaded
+            ? preloaded.load(recorded, limits)
+            : recorded;
+    model = checker.model instanceof Preloaded<?> preloaded ? preloaded.delegate() : checker.model;
     this.memoryBytes = Math.min(limits.memoryBytes(), MAX_MEMORY_BYTES);
     this.deadlineNanos = limits.deadlineNanos();
     this.report = report;
     invocationsByKey = KeyHistory.invocationsByKey(history, limits);
-    unusedValues = new UnusedValues(history, checker.model, limits);
+    unusedValues = new UnusedValues(history, model, limits);
     report.addUnused(unusedValues);
   }
 
@@ -189,7 +194,7 @@ final class ParallelKeyCheck {
       return;
     }
     KeyHistory recorded = decision.key();
-    Model<?> model = recorded.model();
+
     Operations operations = decision.operations();
     if (operations.hasCompletedOperation()) {
       report.markOperationCompleted();
@@ -209,7 +214,8 @@ final class ParallelKeyCheck {
       return;
     }
     KeyEvidence evidence = new KeyEvidence(recorded);
-    KeyResult key = new KeyResult(name, operations.size(), result);
+    long loads = Arrays.stream(invocations).takeWhile(event -> history.place(event) < 0).count();
+    KeyResult key = new KeyResult(name, operations.size() - (int) loads, result);
     switch (result) {
       case SearchResult.Linearizable unused -> {
         Optional<Finding> loss = evidence.ofLoss(limits);
@@ -262,16 +268,14 @@ final class ParallelKeyCheck {
    * are, returns the result of the one that explains the longest prefix of the history.
    */
   private Decision decide(int[] invocations, Limits limits) {
-    Model<?> model =
-        checker.model instanceof MapEntry map
-            ? map.withAbsent(unusedValues.unwrittenZeros)
-            : checker.model;
-    KeyHistory declared = new KeyHistory(history, model, invocations, unusedValues.indeterminate);
+    Model<?> ofKey =
+        model instanceof MapEntry map ? map.withAbsent(unusedValues.unwrittenZeros) : model;
+    KeyHistory declared = new KeyHistory(history, ofKey, invocations, unusedValues.indeterminate);
     Decision best = null;
     for (Model<?> start :
-        model instanceof BuiltInModel<?> builtIn
+        ofKey instanceof BuiltInModel<?> builtIn
             ? builtIn.possibleStarts(declared, limits)
-            : List.of(model)) {
+            : List.of(ofKey)) {
       if (best != null) {
         limits.check();
       }
@@ -291,7 +295,7 @@ final class ParallelKeyCheck {
    * mapping that declares the model also declares such values.
    */
   private boolean mayShowDeletedKeysAsInitial(int[] invocations, Limits limits) {
-    return checker.model instanceof Register register
+    return model instanceof Register register
         && history.declaredModel().orElse("").isEmpty()
         && register
             .withInitialAsAbsent(history, invocations)
@@ -331,6 +335,6 @@ final class ParallelKeyCheck {
   }
 
   private int[] positionsInFullHistory(int[] events) {
-    return Arrays.stream(events).map(history::place).toArray();
+    return Arrays.stream(events).map(history::place).filter(place -> place >= 0).toArray();
   }
 }

@@ -28,7 +28,7 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
 
   static final String ADD = "add";
   private static final String WRITE = "write";
-  private static final String REMOVE = "remove";
+  static final String REMOVE = "remove";
   private static final String DELETE = "delete";
   static final String CONTAINS = "contains";
   static final String READ = "read";

@@ -60,9 +60,6 @@ public final class ModelTable {
           new Linearizable("bank", "the first read determines the total"),
           new Linearizable("overdraft-bank", "balances may also be negative"));
 
-  private static final Candidate SET =
-      new Linearizable("set", "elements are added, and reads return lists");
-
   private static final List<Candidate> QUEUES =
       List.of(
           new Linearizable("queue", "first in, first out"),
@@ -120,7 +117,7 @@ public final class ModelTable {
     Recognition recognition = table.recognition();
     return history.declaredModel().isEmpty() || table.workload().isPresent()
         ? recognition
-        : new Recognition(List.of(), recognition.functions(), false);
+        : new Recognition(List.of(), recognition.functions());
   }
 
   /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
@@ -215,12 +212,9 @@ public final class ModelTable {
 
   /** Returns the models of the events seen so far. */
   public Recognition recognition() {
-    List<Candidate> candidates = standardByName.isEmpty() ? List.of() : candidates();
-    boolean lacksStart =
-        isPreloaded
-            && candidates.stream().anyMatch(model -> model.equals(SET) || QUEUES.contains(model));
     return new Recognition(
-        lacksStart ? List.of() : candidates, new TreeSet<>(standardByName.keySet()), lacksStart);
+        standardByName.isEmpty() ? List.of() : candidates(),
+        new TreeSet<>(standardByName.keySet()));
   }
 
   private Optional<Workload> workload() {
@@ -261,23 +255,22 @@ public final class ModelTable {
       return readsCollections && !writesCollections ? List.of() : REGISTERS;
     }
     Candidate counter = new Linearizable("counter", "starts at 0; with counter=10, at 10");
-    List<Candidate> counters =
-        isPreloaded
-            ? List.of(counter, new Linearizable("counter=found", "starts with any value"))
-            : List.of(counter);
     if (callsOnly("add read add-and-get") && calls("add-and-get")) {
-      return counters;
+      return ifPreloadedAlsoFound(List.of(counter));
     }
     if (callsOnly("add read") && readsScalars && !readsCollections) {
-      Checker eventual = new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO);
-      return Stream.concat(counters.stream(), Stream.of(new WithChecker(eventual, EVENTUAL)))
-          .toList();
+      return ifPreloadedAlsoFound(
+          List.of(
+              counter,
+              new WithChecker(
+                  new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO), EVENTUAL)));
     }
     if (callsOnly("add read remove contains") && !readsScalars) {
-
-      return callsOnly("add read") && calls("read")
-          ? List.of(SET, new WithChecker(new EventualChecker("g-set", Duration.ZERO), EVENTUAL))
-          : List.of(SET);
+      Candidate set = new Linearizable("set", "elements are added, and reads return lists");
+      return ifPreloadedAlsoFound(
+          callsOnly("add read") && calls("read")
+              ? List.of(set, new WithChecker(new EventualChecker("g-set", Duration.ZERO), EVENTUAL))
+              : List.of(set));
     }
     if (callsOnly("get put append") && calls("append")) {
       return List.of(new Linearizable("append-kv", "Porcupine's get, put and append of strings"));
@@ -286,7 +279,7 @@ public final class ModelTable {
       return BANKS;
     }
     if (callsOnly("enqueue dequeue drain read")) {
-      return calls("drain") ? QUEUES.subList(1, QUEUES.size()) : QUEUES;
+      return ifPreloadedAlsoFound(calls("drain") ? QUEUES.subList(1, QUEUES.size()) : QUEUES);
     }
     if (callsOnly("acquire release")) {
       return LOCKS;
@@ -297,6 +290,17 @@ public final class ModelTable {
     return callsOnly("generate")
         ? List.of(new Linearizable("unique-ids", "generate returns IDs"))
         : List.of();
+  }
+
+  /**
+   * Replaces {@code models}, but for the strictest, by their variants that need not start empty.
+   */
+  private List<Candidate> ifPreloadedAlsoFound(List<Candidate> models) {
+    Stream<Candidate> found =
+        models.stream()
+            .filter(Linearizable.class::isInstance)
+            .map(model -> new Linearizable(model.name() + "=found", "held data before the test"));
+    return isPreloaded ? Stream.concat(Stream.of(models.getFirst()), found).toList() : models;
   }
 
   private List<Candidate> transactionCandidates() {

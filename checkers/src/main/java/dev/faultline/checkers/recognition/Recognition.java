@@ -10,10 +10,8 @@ import java.util.TreeSet;
  * @param candidates all fitting models, strictest first, as far as they are comparable; empty if no
  *     known model fits
  * @param functions the names of the functions that clients called
- * @param isPreloaded whether no model fits only because a set or a queue did not start empty
  */
-public record Recognition(
-    List<Candidate> candidates, SortedSet<String> functions, boolean isPreloaded) {
+public record Recognition(List<Candidate> candidates, SortedSet<String> functions) {
 
   public Recognition {
     candidates = List.copyOf(candidates);
@@ -21,7 +19,7 @@ public record Recognition(
 
   /** Returns a result with only {@code candidate}, for a model that the user specified. */
   public static Recognition of(Candidate candidate) {
-    return new Recognition(List.of(candidate), new TreeSet<>(), false);
+    return new Recognition(List.of(candidate), new TreeSet<>());
   }
 
   public List<String> candidateNames() {

@@ -149,7 +149,7 @@ class ForeignHistoriesTest {
         "cas-register=5: delete null -> null; get null -> 5 | UNKNOWN | 5 is read after a delete",
         // A counter that was in use before.
         "read null -> 10; add 1 -> 1; read null -> 11 | UNKNOWN | VALID as counter=found",
-        "read null -> 10; add 1 -> 1; read null -> 10; read null -> 12 | INVALID | counter",
+        "read null -> 10; add 1 -> 1; read null -> 10; read null -> 12 | INVALID | Counter too low",
         "add 4 -> 4; read null -> 14 | INVALID | 14",
         "read null -> 0; add 4 -> 4; read null -> 14 | INVALID | 14",
         "counter=found: add 4 -> 4; read null -> 14 | VALID | counter=found",
@@ -157,9 +157,12 @@ class ForeignHistoriesTest {
         "counter=found: add 4 -> 4; read null -> 14; add 1 -> 1; read null -> 14 | INVALID | 14",
         "cas [null,6] -> false; write 2 -> 2 | UNKNOWN | VALID as cas-register=found",
         // So were a set and a queue.
-        "read null -> [9]; add 1 -> 1; read null -> [1,9] | UNKNOWN | before any is added",
+        "read null -> [9]; add 1 -> 1; read null -> [1,9] | UNKNOWN | VALID as set=found",
         "set: read null -> [9]; add 1 -> 1; read null -> [1,9] | INVALID | 9",
-        "dequeue null -> 9; enqueue 1 -> 1 | UNKNOWN | before any is added",
+        "dequeue null -> 9; enqueue 1 -> 1 | UNKNOWN | VALID as queue=found",
+        "set=found: add 1 -> 1; read null -> [1,9]; read null -> [1] | INVALID | 9",
+        "unordered-queue=found: enqueue 1 -> 1; dequeue null -> 9; drain null -> [8,1] | VALID | unordered-queue=found",
+        "unordered-queue=found: read null -> [9]; drain null -> [] | INVALID | 9",
         "enqueue 1 -> 1; dequeue null -> 9 | INVALID | 9",
         "counter=10: add 4 -> 4; read null -> 14 | VALID | counter=10",
         "counter=10: add 4 -> 4; read null -> 4 | INVALID | since it started at 10",

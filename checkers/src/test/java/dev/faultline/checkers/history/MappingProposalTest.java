@@ -36,6 +36,11 @@ class MappingProposalTest {
         {"worker":0,"Input":{"Op":"get","Key":"a"},"start_us":3,"end_us":4,"status":"not_found","rtt":1}]}
         """,
         """
+        {"run":{"config":{"nodes":[{"id":1}]},"calls":{"history":[
+        {"worker":0,"op":"put","key":"a","value":1,"start_us":1,"end_us":2,"status":"ok"},
+        {"worker":0,"op":"get","key":"a","start_us":3,"end_us":4,"status":"not_found"}]}}}
+        """,
+        """
         Results of Monday
         Thread;Method;K;Val;Got;Begin;Finish;Remark
         1;set;a;x;;1,5;2,5;first

@@ -25,7 +25,7 @@ class ModelChoiceTest {
     assertThat(
             List.of(
                 "queue=0",
-                "queue=found",
+                "stack=found",
                 "multi-register=found",
                 "counter=",
                 "counter=after,",

@@ -218,6 +218,7 @@ class CheckCommandTest {
                 assertThat(first)
                     .startsWith("INVALID")
                     .contains("read c=8", "2 keys have violations"),
+            hint -> assertThat(hint).contains("the model is cas-register=found"),
             evidence -> assertThat(evidence).contains("read  8"),
             also ->
                 assertThat(also).startsWith("  also     Read from the future: client 0 read a=7"));

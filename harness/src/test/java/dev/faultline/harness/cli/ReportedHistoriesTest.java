@@ -66,6 +66,8 @@ class ReportedHistoriesTest {
       etcd-report-watch           | | INVALID | skipped key2="2" at revision 3
       used-database.ndjson        | | UNKNOWN | --model cas-register=found
       used-database.ndjson        | --model cas-register=found | VALID | 4 operations
+      used-set.edn                | --model set | INVALID | the model is set=found
+      used-set.edn                | --model set=found | VALID | set=found: 2 operations
       ok-without-value.ndjson     | | VALID   | 1 operation
       upper-case.ndjson           | | VALID   | 2 operations
       redelivered.edn             | | UNKNOWN | --model at-least-once-queue

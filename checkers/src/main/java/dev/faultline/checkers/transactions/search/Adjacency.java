@@ -1,8 +1,7 @@
 package dev.faultline.checkers.transactions.search;
 
-import java.util.Arrays;
-
 import com.carrotsearch.hppc.IntArrayList;
+import java.util.Arrays;
 
 /** An immutable relation between dense integers, in compressed sparse row form. */
 final class Adjacency {
@@ -35,7 +34,9 @@ final class Adjacency {
     return rowStartOffsets[row + 1];
   }
 
-  /** Returns the first index in a strictly ascending range whose value is at least {@code value}. */
+  /**
+   * Returns the first index in a strictly ascending range whose value is at least {@code value}.
+   */
   int lowerBound(int from, int to, int value) {
     int index = Arrays.binarySearch(values, from, to, value);
     return index < 0 ? -index - 1 : index;

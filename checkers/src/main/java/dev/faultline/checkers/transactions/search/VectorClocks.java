@@ -1,11 +1,10 @@
 package dev.faultline.checkers.transactions.search;
 
-import java.util.Arrays;
-
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
 import com.carrotsearch.hppc.IntArrayList;
 import dev.faultline.checkers.transactions.graph.Deadline;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 

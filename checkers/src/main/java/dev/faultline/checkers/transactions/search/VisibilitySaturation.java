@@ -30,7 +30,8 @@ final class VisibilitySaturation implements Solver {
   private static final int NOT_OVERWRITTEN = Integer.MAX_VALUE;
 
   /**
-   * If a read missed more writes than this, asking each session is likely to be cheaper than testing each.
+   * If a read missed more writes than this, asking each session is likely to be cheaper than
+   * testing each.
    */
   private static final int MAX_MISSED_WRITES = 64;
 
@@ -204,7 +205,8 @@ final class VisibilitySaturation implements Solver {
     for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
       deadline.check();
       int source = history.source[read];
-      if (overwrittenAt[source] >= position[reader] || history.scans.mayBeStale(history.readOperation[read])) {
+      if (overwrittenAt[source] >= position[reader]
+          || history.scans.mayBeStale(history.readOperation[read])) {
         continue;
       }
       IntArrayList others = missedWriters(source, reader, causalOrder);

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
@@ -11,6 +12,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
+import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.ModelTable;
@@ -22,6 +24,7 @@ import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.text.ScreenText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -208,13 +211,16 @@ record CheckScreen(PrintWriter out, int width) {
   }
 
   /**
-   * Returns advice on which model or workload to select when the verdict is UNKNOWN for lack of a
-   * suitable one, or null if there is no such advice.
+   * Returns advice on another model or workload that may give another verdict, or null if there is
+   * no such advice.
    *
    * @param requestedModel the model that the user specified, or null if it was detected from the
    *     history
    */
   static @Nullable String hint(@Nullable String requestedModel, HistoryCheck.Result checked) {
+    if (checked.result().verdict() instanceof Verdict.Invalid && checked.history() != null) {
+      return preloadHint(requestedModel, checked.history());
+    }
     if (!(checked.result().verdict() instanceof Verdict.Unknown)) {
       return null;
     }
@@ -228,6 +234,29 @@ record CheckScreen(PrintWriter out, int width) {
     return Models.named(requestedModel).isEmpty() || history == null
         ? null
         : alternativeModelHint(Models.named(requestedModel).orElseThrow(), history);
+  }
+
+  /**
+   * Names the model with an unknown start, if a short check finds the whole history valid for it.
+   */
+  private static @Nullable String preloadHint(@Nullable String requestedModel, History history) {
+    Budget budget = new Budget(Duration.ofMillis(500), Budget.standard().memoryBytes());
+    return history
+        .origin()
+        .flatMap(unused ->
+            Optional.ofNullable(requestedModel)
+                .or(() -> ModelTable.recognise(history).candidateNames().stream().findFirst()))
+        .map(name -> name + (name.contains("=") ? "," : "=") + "found")
+        .filter(name ->
+            Models.named(name)
+                .filter(model ->
+                    new LinearizabilityChecker(model).check(history, budget).verdict()
+                        instanceof Verdict.Valid)
+                .isPresent())
+        .map(
+            "if the system held data before the test, the model is %s, which accepts this history"
+                ::formatted)
+        .orElse(null);
   }
 
   /**
