@@ -72,7 +72,7 @@ class PreloadedTest {
       String f = functions[random.nextInt(functions.length)];
       int value = f.equals(functions[0]) ? i : 7 + random.nextInt(3);
       if (!state.isEmpty() && random.nextInt(4) == 0) {
-        state.remove(random.nextInt(state.size()));
+        state.remove(/* index */ random.nextInt(state.size()));
       }
       int from = 20 * (i + 2 - random.nextInt(3)) + i;
       int to = random.nextInt(8) == 0 ? NEVER : 20 * (i + 2 + random.nextInt(2)) + 10 + i;
@@ -92,7 +92,7 @@ class PreloadedTest {
             }
             yield value;
           }
-          case "remove" -> state.remove((Integer) value);
+          case "remove" -> state.remove(/* element */ (Integer) value);
           case "contains" -> state.contains(value);
           case "dequeue" -> state.isEmpty() ? "null" : state.removeFirst();
           default -> state;
