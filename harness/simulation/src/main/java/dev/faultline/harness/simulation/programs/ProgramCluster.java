@@ -50,7 +50,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,12 +73,6 @@ public final class ProgramCluster extends VirtualCluster {
   /** The wall-clock time at which every simulation of programs starts. */
   public static final Instant EPOCH = Instant.parse("2024-01-01T00:00:00Z");
 
-  /** The delay before a membership change that the members have not accepted is retried. */
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
-
-  /** Longer, because each attempt starts several programs, which is slow in simulation. */
-  private static final Duration COMMAND_RETRY_DELAY = Duration.ofMillis(600);
-
   private final SystemDescription system;
   private final SystemOptions options;
   private final Platform platform;
@@ -93,7 +86,8 @@ public final class ProgramCluster extends VirtualCluster {
   /** The nodes, and the services of a Compose file that get no faults. */
   private final Map<String, ProgramNode> programs = new LinkedHashMap<>();
 
-  private final PowerFailureScope powerFailureScope;
+  private final BackgroundFaults faults;
+  private final ProgramMembers members;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
 
   /** Null until a node leaves, because creating a client could change a run that needs none. */
@@ -104,8 +98,6 @@ public final class ProgramCluster extends VirtualCluster {
   /** Null unless the system is a Compose file. */
   private @Nullable SimulatedProject project;
 
-  private SimulatorFaultRates faultRates;
-  private boolean hasBackgroundFaults = true;
   private boolean isClosed;
 
   /** Cached, because each finished operation asks for them. */
@@ -130,10 +122,11 @@ public final class ProgramCluster extends VirtualCluster {
     this.simulation = simulation;
     this.clientHost = clientHost;
     this.scratch = scratch;
-    this.faultRates = simulation.faultRates().withDriftOnly();
+
     this.provisioner = new NodeProvisioner(system, options, images, simulation, scratch);
     this.linux = new LinuxRuntime(simulation, clientHost.network(), scratch);
-    this.powerFailureScope = new PowerFailureScope(simulation.randomStream("power"));
+    this.faults = new BackgroundFaults(simulation, clientHost, nodes);
+    this.members = new ProgramMembers(this, faults);
   }
 
   /**
@@ -228,28 +221,6 @@ public final class ProgramCluster extends VirtualCluster {
     clientHost.network().setAddressSelection(project::shuffleRunning);
   }
 
-  private MemberChanges createMemberChanges() {
-    List<String> members =
-        nodes().stream().filter(name -> system.roleOf(name).has(MembershipChanges.class)).toList();
-    Map<String, NodeAddresses> addresses =
-        Maps.toMap(members, name -> node(name).addresses().among(members));
-    MembershipChanges changes = system.abilityOfAnyRole(MembershipChanges.class).orElseThrow();
-    Duration retryDelay = changes.runsCommands() ? COMMAND_RETRY_DELAY : RETRY_DELAY;
-    return new MemberChanges(
-            members,
-            changes.runsCommands()
-                ? changes
-                    .withExecutor(linux::runMemberCommand)
-                    .connect(
-                        Maps.toMap(nodes(), name -> node(name).addresses().client()), addresses)
-                : clientHost.membership(addresses),
-            new MemberChangeHosts(),
-            task -> scheduler.after(retryDelay.toNanos(), task))
-        .notifying(memberRequestListener)
-        .askingAffectedNode(changes.runsCommands())
-        .retryingImpossibleRemovals(!changes.runsCommands());
-  }
-
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
     return linux.machines();
   }
@@ -299,33 +270,13 @@ public final class ProgramCluster extends VirtualCluster {
     }
   }
 
-  private final class MemberChangeHosts implements MemberChanges.Hosts {
-
-    @Override
-    public CompletionStage<Void> setExitAllowed(String node, boolean allowed) {
-      return ProgramCluster.this.setExitAllowed(node, "member", allowed);
-    }
-
-    @Override
-    public CompletionStage<Void> erase(String name) {
-      return perform("erase " + name, node(name)::erase);
-    }
-
-    @Override
-    public CompletionStage<Void> startJoining(String name, List<String> memberNames) {
-      try {
-        node(name).prepareToJoin(memberNames, faultRates);
-        return start(name).thenCompose(unused -> resume(name));
-      } catch (EnvironmentException | IOException e) {
-        return CompletableFuture.failedFuture(e);
-      }
-    }
+  CompletionStage<Void> erase(String name) {
+    return perform("erase " + name, node(name)::erase);
   }
 
   @Override
   public CompletionStage<Void> startEmpty(String name) {
-    MemberChangeHosts hosts = new MemberChangeHosts();
-    return hosts.erase(name).thenCompose(unused -> hosts.startJoining(name, List.of()));
+    return erase(name).thenCompose(unused -> members.startJoining(name, List.of()));
   }
 
   @Override
@@ -390,7 +341,8 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public CompletionStage<Void> leave(String name) {
     if (memberChanges == null && capabilities().contains(Capability.MEMBERS)) {
-      memberChanges = createMemberChanges();
+      memberChanges =
+          members.connect(system, clientHost, linux, scheduler).notifying(memberRequestListener);
     }
     return memberChanges == null ? super.leave(name) : memberChanges.leave(name);
   }
@@ -456,10 +408,7 @@ public final class ProgramCluster extends VirtualCluster {
     if (node(name).condition() != NodeCondition.RUNNING) {
       return;
     }
-    List<String> affected =
-        powerFailureScope.choose(name, nodes(), node(name).sharesPowerFailures(faultRates)).stream()
-            .filter(each -> node(each).condition() == NodeCondition.RUNNING)
-            .toList();
+    List<String> affected = faults.nodesLosingPowerWith(name);
     events.powerFailed(affected);
     affected.forEach(this::losePower);
     affected.forEach(this::start);
@@ -524,51 +473,24 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public void startBackgroundFaults() {
     sites.setCounting(true);
-    setFaultRates(simulation.faultRates());
+    faults.start();
   }
 
   @Override
   public void stopBackgroundFaults() {
-    if (hasBackgroundFaults) {
-      hasBackgroundFaults = false;
-      beginRecovery();
-      setFaultRates(faultRates.withDriftOnly());
-    }
-  }
-
-  private void beginRecovery() {
-    nodes.values().forEach(node -> node.machine().beginRecovery());
-    clientHost.network().halfOpenConnections().beginRecovery();
+    faults.stop();
   }
 
   @Override
   public void stopMachineFaults() {
     sites.setCounting(false);
-    beginRecovery();
-    setFaultRates(
-        (hasBackgroundFaults ? simulation.faultRates() : faultRates)
-            .without(
-                EnumSet.of(
-                    SimulatorFault.POWER_LOSS,
-                    SimulatorFault.UNSYNCED_STARTUP,
-                    SimulatorFault.THREAD_STALLS,
-                    SimulatorFault.LOCK_STALLS,
-                    SimulatorFault.ACCESS_STALLS,
-                    SimulatorFault.STATIC_FIELD_RACES,
-                    SimulatorFault.CRASH_AFTER_WRITE)));
+    faults.stopMachineFaults();
   }
 
   @Override
   public ClusterWorkStats workStats() {
     long syncs = nodes.values().stream().mapToLong(ProgramNode::syncs).sum();
     return new ClusterWorkStats(network.sentCount(), syncs, 0, 0, 0);
-  }
-
-  private void setFaultRates(SimulatorFaultRates next) {
-    faultRates = next;
-    network.setFaultRates(next);
-    clientHost.setFaultRates(next);
-    nodes.values().forEach(node -> node.machine().setFaultRates(next));
   }
 
   // Queries and clients.
@@ -640,10 +562,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Map<String, ClientEndpoint> clientEndpoints() {
-    Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
-    nodes.forEach(
-        (name, node) -> endpoints.put(name, new ClientEndpoint.Address(node.addresses().client())));
-    return endpoints;
+    return Maps.toMap(nodes(), name -> new ClientEndpoint.Address(node(name).addresses().client()));
   }
 
   @Override
