@@ -7,26 +7,23 @@ import dev.faultline.harness.cli.RunCommand.RunOptions;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compare.AnswerStep;
 import dev.faultline.harness.compare.ComparedSystem;
+import dev.faultline.harness.compare.ComparisonDirectory;
 import dev.faultline.harness.compare.ComparisonPlan;
 import dev.faultline.harness.compare.ComparisonRunner;
-import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioSource;
-import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.ComparedRun;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SlowdownLimits;
 import dev.faultline.results.compare.SystemComparison;
-import dev.faultline.results.page.ComparePage;
 import dev.faultline.workloads.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -69,9 +66,6 @@ import picocli.CommandLine.Option;
     })
 final class CompareCommand extends FaultlineCommand {
 
-  static final String JSON_FILE_NAME = "compare.json";
-  private static final String MARKDOWN_FILE_NAME = "compare.md";
-  static final String HTML_FILE_NAME = "compare.html";
   private static final int MAX_SYSTEMS = 4;
   private static final int MAX_RUNS = 1_000;
   private static final String AUTO = "auto";
@@ -149,23 +143,22 @@ final class CompareCommand extends FaultlineCommand {
     int rounds =
         runs == null && plan.variesScenarios() ? DEFAULT_SIMULATED_ROUNDS : parseRunsPerSystem();
     Optional<AnswerStep> answerStep = planAnswerStep(plan);
-    Path directory = createDirectory(plan.name());
-    Progress progress = new Progress(screen, new ComparePage(), directory);
+    ComparisonDirectory directory = ComparisonDirectory.create(out, plan.name());
     ComparisonRunner runner =
-        new ComparisonRunner(plan, rounds, AUTO.equals(runs), limits, progress);
+        new ComparisonRunner(
+            plan, rounds, AUTO.equals(runs), limits, directory, new Progress(screen));
     screen.progress("comparing " + String.join(", ", plan.systemNames()) + "; seed " + plan.seed());
     try (GracefulExit unused = new GracefulExit(runner::interrupt)) {
       if (answerStep.isPresent()) {
         screen.progress("comparing the answers to the same requests");
-        progress.writeReports(
-            runner.compareAnswers(answerStep.get(), directory.resolve("answers")));
+        runner.compareAnswers(answerStep.get());
       }
-      Optional<SystemComparison> comparison = runner.execute(directory.resolve("runs"));
+      Optional<SystemComparison> comparison = runner.execute();
       if (comparison.isPresent()) {
         print(
             json
-                ? Files.readString(directory.resolve(JSON_FILE_NAME)).strip() + "\n"
-                : new ComparisonReport(comparison.get()).screen(screen.style(), directory));
+                ? Files.readString(directory.json()).strip() + "\n"
+                : new ComparisonReport(comparison.get()).screen(screen.style(), directory.path()));
       }
     }
     return runner.exitCode().status();
@@ -239,19 +232,8 @@ final class CompareCommand extends FaultlineCommand {
     return rounds;
   }
 
-  private Path createDirectory(String name) throws EnvironmentException {
-    try {
-      return RunDirectory.createUniqueAsLatest(out, name, Instant.now());
-    } catch (IOException e) {
-      throw new OutputDirectoryException("comparison", out, e);
-    }
-  }
-
-  /**
-   * Displays progress and rewrites the reports after every run, in case the next run is aborted.
-   */
-  private record Progress(RunOutput screen, ComparePage page, Path outputDirectory)
-      implements ComparisonRunner.Listener {
+  /** Displays the progress of the runs. */
+  private record Progress(RunOutput screen) implements ComparisonRunner.Listener {
 
     @Override
     public RunListener warmUpStarted() {
@@ -266,16 +248,8 @@ final class CompareCommand extends FaultlineCommand {
       return screen.listener();
     }
 
-    void writeReports(SystemComparison soFar) throws IOException {
-      soFar.write(outputDirectory.resolve(JSON_FILE_NAME));
-      Files.writeString(
-          outputDirectory.resolve(MARKDOWN_FILE_NAME), new ComparisonReport(soFar).markdown());
-      page.write(outputDirectory.resolve(HTML_FILE_NAME), soFar);
-    }
-
     @Override
-    public void runEnded(ComparedRun run, SystemComparison soFar) throws IOException {
-      writeReports(soFar);
+    public void runEnded(ComparedRun run) {
       screen.progress(
           switch (run) {
             case ComparedRun.Checked checked ->

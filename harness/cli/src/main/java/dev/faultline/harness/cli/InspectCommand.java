@@ -23,7 +23,6 @@ import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,7 +109,7 @@ final class InspectCommand extends FaultlineCommand {
       }
       ReplayCheck check = new ReplayCheck(directory, setup.request());
       check.changedPrograms().ifPresent(new RunOutput(err())::note);
-      Path dumpDirectory = createDumpDirectory(directory, time);
+      Path dumpDirectory = Inspection.createDumpDirectory(directory, time);
       CompletableFuture<Void> stopSignal = new CompletableFuture<>();
       try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(null))) {
         Optional<Inspection> result =
@@ -125,17 +124,6 @@ final class InspectCommand extends FaultlineCommand {
         return report(result, time, dumpDirectory);
       }
     }
-  }
-
-  /** Creates a new directory, since the user may have put files into that of an earlier call. */
-  private static Path createDumpDirectory(RunDirectory run, Duration time) throws IOException {
-    Path parent = Files.createDirectories(run.path().resolve("inspect"));
-    String name = BigDecimal.valueOf(time.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
-    Path dumpDirectory = parent.resolve(name);
-    for (int number = 2; Files.exists(dumpDirectory); number++) {
-      dumpDirectory = parent.resolve(name + "-" + number);
-    }
-    return Files.createDirectory(dumpDirectory);
   }
 
   /** Prints the result, and returns the exit status. */

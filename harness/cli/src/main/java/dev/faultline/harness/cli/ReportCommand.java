@@ -15,6 +15,7 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
+import dev.faultline.harness.compare.ComparisonDirectory;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.harness.run.report.Reanalysis;
 import dev.faultline.results.FinishedRun;
@@ -129,15 +130,14 @@ final class ReportCommand extends FaultlineCommand {
     List<Path> histories = HistoryFolder.files(path);
     return !histories.isEmpty()
         && !histories.getFirst().endsWith("history.ndjson")
-        && !Files.exists(path.resolve(CompareCommand.JSON_FILE_NAME));
+        && !Files.exists(new ComparisonDirectory(path).json());
   }
 
   private static Path regenerateReport(Path path) throws IOException {
-    Path comparison = path.resolve(CompareCommand.JSON_FILE_NAME);
-    if (Files.exists(comparison)) {
-      Path page = path.resolve(CompareCommand.HTML_FILE_NAME);
-      new ComparePage().write(page, SystemComparison.read(comparison));
-      return page;
+    ComparisonDirectory comparison = new ComparisonDirectory(path);
+    if (Files.exists(comparison.json())) {
+      new ComparePage().write(comparison.html(), SystemComparison.read(comparison.json()));
+      return comparison.html();
     }
     RunDirectory directory = RunDirectory.open(path);
     Optional<FinishedRun> run = FinishedRun.read(directory);

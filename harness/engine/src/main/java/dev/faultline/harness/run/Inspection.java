@@ -13,7 +13,9 @@ import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.SourceLines;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.results.RunDirectory;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,5 +128,16 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
         Files.writeString(directory.resolve(node.name).resolve("stacks.txt"), text);
       }
     }
+  }
+
+  /** Creates a new directory, since the user may have put files into that of an earlier call. */
+  public static Path createDumpDirectory(RunDirectory run, Duration time) throws IOException {
+    Path parent = Files.createDirectories(run.path().resolve("inspect"));
+    String name = BigDecimal.valueOf(time.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
+    Path dumpDirectory = parent.resolve(name);
+    for (int number = 2; Files.exists(dumpDirectory); number++) {
+      dumpDirectory = parent.resolve(name + "-" + number);
+    }
+    return Files.createDirectory(dumpDirectory);
   }
 }

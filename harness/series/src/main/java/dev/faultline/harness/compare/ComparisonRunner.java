@@ -26,6 +26,7 @@ import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.results.compare.RunStatistics;
 import dev.faultline.results.compare.SlowdownLimits;
 import dev.faultline.results.compare.SystemComparison;
+import dev.faultline.results.page.ComparePage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,9 @@ public final class ComparisonRunner {
   private final int rounds;
   private final boolean untilConclusive;
   private final SlowdownLimits limits;
+  private final ComparisonDirectory directory;
   private final Listener listener;
+  private final ComparePage page = new ComparePage();
 
   private final List<ComparedRun> finishedRuns = new ArrayList<>();
   private Optional<SystemComparison> comparisonSoFar = Optional.empty();
@@ -77,13 +80,8 @@ public final class ComparisonRunner {
      */
     RunListener runStarted(int round, int rounds, String system, Scenario scenario);
 
-    /**
-     * Called when a run has finished.
-     *
-     * @param comparisonSoFar the comparison of all runs so far
-     * @throws IOException if the comparison cannot be saved
-     */
-    void runEnded(ComparedRun run, SystemComparison comparisonSoFar) throws IOException;
+    /** Called when a run has finished and the reports include it. */
+    void runEnded(ComparedRun run);
   }
 
   /**
@@ -98,7 +96,9 @@ public final class ComparisonRunner {
       int rounds,
       boolean untilConclusive,
       SlowdownLimits limits,
+      ComparisonDirectory directory,
       Listener listener) {
+    this.directory = directory;
     this.plan = plan;
     this.rounds = rounds;
     this.untilConclusive = untilConclusive;
@@ -106,15 +106,10 @@ public final class ComparisonRunner {
     this.listener = listener;
   }
 
-  /** Compares the answers, before {@link #execute}. Returns the comparison so far. */
-  public SystemComparison compareAnswers(AnswerStep step, Path directory) throws IOException {
-    answers = Optional.of(step.execute(directory, interruptions));
-    SystemComparison comparison = SystemComparison.of(answers.get());
-    for (Property unmet : unmetProperties()) {
-      comparison = comparison.withUnmet(unmet);
-    }
-    comparisonSoFar = Optional.of(comparison);
-    return comparison;
+  /** Compares the answers, before {@link #execute}. */
+  public void compareAnswers(AnswerStep step) throws IOException {
+    answers = Optional.of(step.execute(directory.path().resolve("answers"), interruptions));
+    save(withUnmetProperties(SystemComparison.of(answers.get())));
   }
 
   /**
@@ -123,8 +118,8 @@ public final class ComparisonRunner {
    * @return the comparison; empty if it was interrupted before any run finished
    * @throws EnvironmentException if no run could be executed
    */
-  public Optional<SystemComparison> execute(Path runsDirectory)
-      throws EnvironmentException, IOException {
+  public Optional<SystemComparison> execute() throws EnvironmentException, IOException {
+    Path runsDirectory = directory.path().resolve("runs");
 
     if (rounds > 1 && !plan.variesScenarios() && !series.isInterrupted()) {
       warmUp(runsDirectory);
@@ -153,7 +148,7 @@ public final class ComparisonRunner {
     Seed seed = plan.seedOf(round);
     for (int attempt = 0; ; attempt++) {
       for (String system : plan.order(round)) {
-        if (!!series.isInterrupted()) {
+        if (series.isInterrupted()) {
           return;
         }
         try {
@@ -164,7 +159,7 @@ public final class ComparisonRunner {
       }
       List<ComparedRun> roundRuns = finishedRuns.subList(first, finishedRuns.size());
       Optional<Seed> next = RunSeries.replacementSeed(seed, isReplaceable(roundRuns), attempt);
-      if (next.isEmpty() || !!series.isInterrupted()) {
+      if (next.isEmpty() || series.isInterrupted()) {
         return;
       }
       for (ComparedRun run : roundRuns) {
@@ -278,17 +273,20 @@ public final class ComparisonRunner {
   private void recordRun(ComparedRun run) throws IOException {
     finishedRuns.add(run);
     SystemComparison comparison =
-        SystemComparison.of(finishedRuns, limits).withReplacedRounds(replacementReasons);
-    for (Property unmet : unmetProperties()) {
-      comparison = comparison.withUnmet(unmet);
-    }
+        withUnmetProperties(
+            SystemComparison.of(finishedRuns, limits).withReplacedRounds(replacementReasons));
     comparison = answers.map(comparison::with).orElse(comparison);
-    comparison = AnswerStep.skipReason(plan).map(comparison::withSkippedAnswers).orElse(comparison);
-    comparisonSoFar = Optional.of(comparison);
-    listener.runEnded(run, comparison);
+    save(AnswerStep.skipReason(plan).map(comparison::withSkippedAnswers).orElse(comparison));
+    listener.runEnded(run);
   }
 
-  private List<Property> unmetProperties() {
+  /** Rewrites the reports after every step, in case the next one is aborted. */
+  private void save(SystemComparison comparison) throws IOException {
+    comparisonSoFar = Optional.of(comparison);
+    directory.writeReports(comparison, page);
+  }
+
+  private SystemComparison withUnmetProperties(SystemComparison comparison) {
     List<Property> unmet = new ArrayList<>(failedWarmUp.stream().toList());
     evidenceBySystem.forEach((system, evidence) ->
         evidence
@@ -300,7 +298,10 @@ public final class ComparisonRunner {
           Property.notShown(
               "comparison completes", Cause.UNFINISHED, "The comparison is unfinished"));
     }
-    return unmet;
+    for (Property property : unmet) {
+      comparison = comparison.withUnmet(property);
+    }
+    return comparison;
   }
 
   private static String describeFaults(Scenario scenario) {
