@@ -1,13 +1,10 @@
 package dev.faultline.checkers;
 
-import java.util.Arrays;
-import java.util.Locale;
-
 /**
  * Why a {@link Property} was not shown to hold. The cause decides whether a series may replace the
  * run, and which advice the user gets. The {@linkplain #label labels} are stored.
  */
-public enum Cause {
+public enum Cause implements Labelled {
   /** The run had too few occasions to test the property. Only a series of runs can judge it. */
   RARE,
 
@@ -47,16 +44,8 @@ public enum Cause {
     return this == RARE || this == PLAN || this == TOO_SHORT || this == FAULT || this == MACHINE;
   }
 
-  /** Returns the stored name, such as {@code unavailable}. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
   /** Returns the cause with the stored name {@code label}; {@link #UNDECIDED} if there is none. */
   public static Cause ofLabel(String label) {
-    return Arrays.stream(values())
-        .filter(cause -> cause.label().equals(label))
-        .findFirst()
-        .orElse(UNDECIDED);
+    return Labelled.find(values(), label).orElse(UNDECIDED);
   }
 }

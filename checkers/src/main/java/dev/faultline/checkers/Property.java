@@ -3,7 +3,6 @@ package dev.faultline.checkers;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,15 +39,10 @@ public record Property(
       List.of("operations", "transactions", "answers", "compared", "succeeded");
 
   /** The outcome of a property. */
-  public enum Status {
+  public enum Status implements Labelled {
     HELD,
     VIOLATED,
-    NOT_SHOWN;
-
-    /** Returns the stored name, such as {@code not-shown}. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    NOT_SHOWN
   }
 
   public Property {

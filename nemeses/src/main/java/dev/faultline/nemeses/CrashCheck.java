@@ -1,9 +1,8 @@
 package dev.faultline.nemeses;
 
+import dev.faultline.checkers.Labelled;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * How the system is checked after a failpoint: clients only read until it serves again, and then
@@ -15,21 +14,16 @@ import java.util.stream.Stream;
 public record CrashCheck(Kind kind, boolean inRecovery, boolean withBareMajority) {
 
   /** Whether a power loss follows. It finds what a restarted program has read but not synced. */
-  public enum Kind {
+  public enum Kind implements Labelled {
     CHECK,
     /** The power fails at the first write after the reads. */
     POWER_LOSS,
     /** The power fails after some writes. */
     LATE_POWER_LOSS;
 
-    /** Returns its name, as users write it. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     /** Returns the kind with this {@link #label}, if there is one. */
     public static Optional<Kind> fromLabel(String label) {
-      return Stream.of(values()).filter(kind -> kind.label().equals(label)).findFirst();
+      return Labelled.find(values(), label);
     }
   }
 

@@ -1,11 +1,9 @@
 package dev.faultline.nemeses;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import dev.faultline.checkers.Labelled;
 
 /** A state in which a power loss can leave a disk. Each is the worst case for one kind of bug. */
-public enum CrashState {
+public enum CrashState implements Labelled {
   /** No unsynced write survives, but all changes to names and all truncations do. */
   OLD_DATA,
   /** Everything is lost that ext4 can lose, including changes to names. */
@@ -26,23 +24,12 @@ public enum CrashState {
     return this == OLD_NAMES || this == BTRFS_NAMES || this == POSIX_NAMES;
   }
 
-  /** Returns its name, as users write it. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
   /**
    * Parses a {@link #label}.
    *
    * @throws PlanException if there is no such state
    */
   public static CrashState parse(String label) {
-    List<String> labels = Stream.of(values()).map(CrashState::label).toList();
-    if (!labels.contains(label)) {
-      throw new PlanException(
-          "unknown disk state '" + label + "'" + NearestName.hint(label, labels),
-          "A power loss can leave " + String.join(", ", labels) + ".");
-    }
-    return values()[labels.indexOf(label)];
+    return PlanException.requireKnown(values(), label, "disk state", "A power loss can leave %s.");
   }
 }

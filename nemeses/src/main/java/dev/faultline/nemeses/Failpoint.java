@@ -1,8 +1,6 @@
 package dev.faultline.nemeses;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import dev.faultline.checkers.Labelled;
 import java.util.Optional;
 
 /**
@@ -24,7 +22,7 @@ public record Failpoint(
     Optional<CrashCheck> check) {
 
   /** The fault that is injected at the call. */
-  public enum Action {
+  public enum Action implements Labelled {
     /** The node's processes are killed. Their writes survive. */
     CRASH,
     /** The node's machine stops, and may lose unsynced writes. */
@@ -32,16 +30,11 @@ public record Failpoint(
     /** The call fails. */
     ERROR,
     /** The calling thread blocks, and the others continue. */
-    STALL;
-
-    /** Returns its name, as users write it. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    STALL
   }
 
   /** When the action happens, relative to the call. */
-  public enum Timing {
+  public enum Timing implements Labelled {
     BEFORE,
     /** A sync has begun, or a write may be incomplete. Other calls are atomic, and have ended. */
     DURING,
@@ -50,24 +43,17 @@ public record Failpoint(
     /** Only a part of a write takes effect. The failpoint skips writes that cannot be torn. */
     INSIDE;
 
-    /** Returns its name, as users write it. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-
     /**
      * Parses a {@link #label}.
      *
      * @throws PlanException if there is no such timing
      */
     public static Timing parse(String label) {
-      List<String> labels = Arrays.stream(values()).map(Timing::label).toList();
-      if (!labels.contains(label)) {
-        throw new PlanException(
-            "unknown timing '" + label + "'" + NearestName.hint(label, labels),
-            "A failpoint acts before, during or after a call, or inside a write.");
-      }
-      return values()[labels.indexOf(label)];
+      return PlanException.requireKnown(
+          values(),
+          label,
+          "timing",
+          "A failpoint acts before, during or after a call, or inside a write.");
     }
   }
 

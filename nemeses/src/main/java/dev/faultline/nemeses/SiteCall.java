@@ -1,12 +1,13 @@
 package dev.faultline.nemeses;
 
+import dev.faultline.checkers.Labelled;
 import java.util.Locale;
 
 /**
  * The kinds of system call and instruction that have call sites. Variants of a call share one kind,
  * so that the name of a site does not depend on the C library or the language.
  */
-public enum SiteCall {
+public enum SiteCall implements Labelled {
   /** write(2) to a file, with its positional and vectored variants. */
   WRITE,
   /** fsync(2), fdatasync(2) and msync(2). */
@@ -28,6 +29,7 @@ public enum SiteCall {
   private final String label = name().toLowerCase(Locale.ROOT);
 
   /** Returns its name, as users write it. */
+  @Override
   public String label() {
     return label;
   }

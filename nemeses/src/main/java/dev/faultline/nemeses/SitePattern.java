@@ -46,20 +46,12 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
           "'" + text + "' is not a call site",
           "Write CALL:FILE:FUNCTION, such as fsync:db:defrag, or copy a name from a run's sites.txt.");
     }
-    List<String> calls = Arrays.stream(SiteCall.values()).map(SiteCall::label).toList();
-    String call = parts.group(1);
-    if (!calls.contains(call)) {
-      throw new PlanException(
-          "unknown call '" + call + "'" + NearestName.hint(call, calls),
-          "The calls of a site are " + String.join(", ", calls) + ".");
-    }
+
     String target = parts.group(2);
     String functions = parts.group(3) == null ? "" : parts.group(3).replaceAll("::|\\$", ".");
     return new SitePattern(
-        Arrays.stream(SiteCall.values())
-            .filter(each -> each.label().equals(call))
-            .findFirst()
-            .orElseThrow(),
+        PlanException.requireKnown(
+            SiteCall.values(), parts.group(1), "call", "The calls of a site are %s."),
         target == null || target.isEmpty() ? ANY : target,
         Arrays.stream(functions.split("/")).filter(each -> !each.isEmpty()).toList(),
         parts.group(4) == null ? "" : parts.group(4));

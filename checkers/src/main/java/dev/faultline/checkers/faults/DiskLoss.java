@@ -1,15 +1,14 @@
 package dev.faultline.checkers.faults;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What a power loss did to one file or name.
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 public record DiskLoss(Kind kind, String file, Set<FileSystemType> fileSystems) {
 
   /** The kinds of loss. Histories store their names. */
-  public enum Kind {
+  public enum Kind implements Labelled {
     WRITES("unsynced writes to %s"),
     TORN_WRITE("the end of a write to %s"),
     OLDER_WRITES("writes to %s, but not later ones"),
@@ -35,10 +34,6 @@ public record DiskLoss(Kind kind, String file, Set<FileSystemType> fileSystems) 
 
     Kind(String phrase) {
       this.phrase = phrase;
-    }
-
-    private String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -67,9 +62,7 @@ public record DiskLoss(Kind kind, String file, Set<FileSystemType> fileSystems) 
   static Optional<DiskLoss> read(Json value) {
     Set<FileSystemType> types = EnumSet.allOf(FileSystemType.class);
     types.removeIf(type -> !Members.texts(value, "file-systems").contains(type.label()));
-    return Stream.of(Kind.values())
-        .filter(kind -> kind.label().equals(Members.text(value, "kind")))
-        .findFirst()
+    return Labelled.find(Kind.values(), Members.text(value, "kind"))
         .map(kind -> new DiskLoss(kind, Members.text(value, "file"), types));
   }
 }

@@ -2,6 +2,7 @@ package dev.faultline.lab;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import dev.faultline.checkers.Labelled;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -16,10 +17,8 @@ import dev.faultline.lab.SimulationBenchmark.Cost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -39,9 +38,7 @@ import picocli.CommandLine.Option;
 public final class LinuxBenchmark extends LabCommand {
 
   private static final String ALL_FAULTS =
-      Arrays.stream(SimulatorFault.values())
-          .map(SimulatorFault::label)
-          .collect(Collectors.joining(","));
+      String.join(",", Labelled.labels(SimulatorFault.values()));
 
   /** A client load: its label, its rate of operations and its duration. */
   private record Load(String label, String rate, String duration) {}

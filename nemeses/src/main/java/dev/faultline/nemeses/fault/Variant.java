@@ -1,19 +1,19 @@
 package dev.faultline.nemeses.fault;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A variant of a {@link FaultKind}, such as the shape of a partition or the nodes that it targets.
  */
-public sealed interface Variant
+public sealed interface Variant extends Labelled
     permits PartitionShape,
         Variant.Target,
         Variant.ClockShape,
@@ -21,8 +21,6 @@ public sealed interface Variant
         Variant.UpgradeShape,
         Variant.CorruptionShape,
         Variant.FailpointShape {
-
-  String name();
 
   /** Returns how the fault's target nodes are selected. */
   default NodeChoice choice() {
@@ -35,11 +33,6 @@ public sealed interface Variant
       case MINORITY, ALL_BUT_ONE, ORDER -> 3;
       case LEADER, ALL, ONE, HALF, SOME, MAJORITY, ANY -> 1;
     };
-  }
-
-  /** Returns the name that users write for this variant, such as {@code isolate-leader}. */
-  default String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns whether this variant targets the node that is the leader when the fault begins. */

@@ -10,7 +10,6 @@ import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +92,11 @@ public record FailpointText(
     }
     Failpoint failpoint =
         new Failpoint(
-            parseAction(parts.get(0)),
+            PlanException.requireKnown(
+                Failpoint.Action.values(),
+                parts.get(0),
+                "action",
+                "The actions of a failpoint are %s."),
             Failpoint.Timing.parse(parts.get(1)),
             SitePattern.parse(parts.get(2)),
             call,
@@ -101,20 +104,6 @@ public record FailpointText(
             state,
             check);
     return new FailpointText(failpoint, node, from, duration, followUp);
-  }
-
-  private static Failpoint.Action parseAction(String label) {
-    List<String> labels =
-        Arrays.stream(Failpoint.Action.values()).map(Failpoint.Action::label).toList();
-    if (!labels.contains(label)) {
-      throw new PlanException(
-          "unknown action '" + label + "'" + NearestName.hint(label, labels),
-          "The actions of a failpoint are " + String.join(", ", labels) + ".");
-    }
-    return Arrays.stream(Failpoint.Action.values())
-        .filter(action -> action.label().equals(label))
-        .findFirst()
-        .orElseThrow();
   }
 
   private static String nextValue(String keyword, Iterator<String> tokens) {

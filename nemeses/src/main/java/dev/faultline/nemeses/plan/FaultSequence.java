@@ -1,12 +1,12 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.SupportedFaults;
-import java.util.Locale;
 import java.util.Optional;
 
 /** A kind of chain of faults, in which each fault waits for the protocol's reaction to the last. */
-public enum FaultSequence {
+public enum FaultSequence implements Labelled {
   /** Leaders are deposed in a row, so that logs diverge and old leaders return. */
   LEADER_CHURN,
   /** A new leader is kept from committing its first entry. */
@@ -38,11 +38,6 @@ public enum FaultSequence {
 
   /** A smaller cluster cannot replace its leader. */
   public static final int MIN_NODES = 3;
-
-  /** Returns its name, as users write it. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
 
   /** Returns why a cluster cannot run any sequence, whatever its size; empty if it can. */
   public static Optional<String> unsupportedReason(SupportedFaults supported) {

@@ -1,19 +1,18 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.NodeSelector.TargetOf;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * The faults that test a node after a failpoint has hit it. A damaged state does no harm while the
  * node keeps running and only follows.
  */
-public enum FollowUp {
+public enum FollowUp implements Labelled {
   /** The node works for a moment, and then restarts from its files. */
   RESTART,
   /** The node restarts, and then has the only reachable copy of the latest writes. */
@@ -21,24 +20,17 @@ public enum FollowUp {
   /** The leader commits with a bare majority that includes the node, and is then isolated. */
   LEAD;
 
-  /** Returns its name, as users write it. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   /** Returns whether it has the requirements of a {@link FaultSequence}. */
   public boolean needsLeader() {
     return this != RESTART;
   }
 
   static FollowUp parse(String label) {
-    return Stream.of(values())
-        .filter(each -> each.label().equals(label))
-        .findFirst()
-        .orElseThrow(() ->
-            new PlanException(
-                "unknown follow-up '" + label + "'",
-                "After 'then', write restart, quorum, lead, check, power-loss or late-power-loss."));
+    return PlanException.requireKnown(
+        values(),
+        label,
+        "follow-up",
+        "After 'then', write restart, quorum, lead, check, power-loss or late-power-loss.");
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,17 +19,12 @@ import java.util.random.RandomGenerator;
  */
 public final class UpgradePlan {
   /** Whether and when nodes return to the original version. */
-  public enum Rollback {
+  public enum Rollback implements Labelled {
     NONE,
     /** Upgrade some of the nodes, roll them back, and then upgrade all. */
     MIXED,
     /** Upgrade all nodes, and then roll all back. */
-    FULL;
-
-    /** Returns the name that users write. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    FULL
   }
 
   /** The length of a pause, in the intervals between two restarts. */

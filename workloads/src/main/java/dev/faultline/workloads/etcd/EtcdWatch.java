@@ -3,6 +3,7 @@ package dev.faultline.workloads.etcd;
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +87,7 @@ record EtcdWatch(TimedWatch watch) {
   }
 
   /** The reason why a watch ended. */
-  enum EndReason {
+  enum EndReason implements Labelled {
     /** The watch received its maximum number of events. */
     ENOUGH,
     /** The listening period ended, and no progress notification was requested. */
@@ -100,12 +100,7 @@ record EtcdWatch(TimedWatch watch) {
     /** The start revision, or the next revision to deliver, has been compacted. */
     COMPACTED,
     /** The connection broke, or the watch timed out. */
-    BROKEN;
-
-    /** Returns the name recorded in the history. */
-    private String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    BROKEN
   }
 
   /** Collects the responses of one watch and decides when it ends. Thread-safe. */

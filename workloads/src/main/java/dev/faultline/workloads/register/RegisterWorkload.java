@@ -1,5 +1,6 @@
 package dev.faultline.workloads.register;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.Option;
 import dev.faultline.workloads.Workload;
@@ -15,7 +16,6 @@ import dev.faultline.workloads.generator.Step;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
@@ -37,7 +37,7 @@ public record RegisterWorkload(
     implements Workload {
 
   /** Which values are written. */
-  public enum Values {
+  public enum Values implements Labelled {
     /**
      * Every value is written only once per run. A read identifies the write that it saw, so
      * violations are detected more often and faster, and are easier to understand.
@@ -53,10 +53,6 @@ public record RegisterWorkload(
         default ->
             throw new IllegalArgumentException("'" + label + "' is not valid; use unique or small");
       };
-    }
-
-    private String label() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

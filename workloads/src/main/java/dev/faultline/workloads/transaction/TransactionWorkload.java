@@ -2,6 +2,7 @@ package dev.faultline.workloads.transaction;
 
 import com.google.common.collect.Lists;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.transactions.InitialState;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -23,7 +24,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
@@ -47,16 +47,11 @@ public record TransactionWorkload(
     implements Workload {
 
   /** The data type that transactions access. */
-  public enum Kind {
+  public enum Kind implements Labelled {
     /** Lists, with appends and reads of the whole list. */
     APPEND,
     /** Registers, with writes and reads. */
     WR;
-
-    /** Returns the checker's name for this kind of transaction. */
-    private String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     private MicroOperation read(String key) {
       return switch (this) {

@@ -1,9 +1,9 @@
 package dev.faultline.harness.interpreter;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.workloads.client.ClientFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Configures the client threads and their assignment to nodes.
@@ -14,7 +14,7 @@ import java.util.Locale;
 public record InterpreterSettings(
     List<String> nodes, int concurrency, Duration openDeadline, ClientRouting routing) {
 
-  public enum ClientRouting {
+  public enum ClientRouting implements Labelled {
 
     /**
      * A thread uses the same node for the whole run, so that every node always receives requests.
@@ -25,11 +25,7 @@ public record InterpreterSettings(
      * A thread switches to the next node after an operation is rejected or unanswered, like a
      * client that is configured with several endpoints.
      */
-    ROAMING;
-
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    ROAMING
   }
 
   /**

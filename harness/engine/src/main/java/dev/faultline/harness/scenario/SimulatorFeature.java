@@ -1,16 +1,16 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
-import java.util.Locale;
 
 /**
  * A part of the simulation of unmodified servers that is normally enabled only if the fault plan
  * needs it. Disabling one changes the run from its start, so a tool that removes a fault from a
  * plan keeps them enabled with {@code --always}.
  */
-public enum SimulatorFeature {
+public enum SimulatorFeature implements Labelled {
   /**
    * The background faults that the seed selects. A plan needs a fault other than an upgrade to
    * enable them.
@@ -27,10 +27,5 @@ public enum SimulatorFeature {
           plan.requiredCapabilities(nodes).contains(Capability.DISK)
               || plan.requiredCapabilities(nodes).contains(Capability.FAILPOINTS);
     };
-  }
-
-  /** Returns the name that {@code --always} uses. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

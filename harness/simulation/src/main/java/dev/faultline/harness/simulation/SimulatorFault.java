@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.checkers.Labelled;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A simulator fault: one that the simulator injects in the background, outside the fault plan.
@@ -10,7 +10,7 @@ import java.util.Locale;
  * constants determines the run that a seed produces, and their names are those of the options, so
  * neither may change.
  */
-public enum SimulatorFault {
+public enum SimulatorFault implements Labelled {
   /** Rate: per message. */
   LOSS(0.02, "Drop messages. On a TCP connection, the data arrives late instead."),
   /** Rate: per message. */
@@ -118,11 +118,6 @@ public enum SimulatorFault {
   /** Returns the highest rate that a run can have for this fault. */
   double maxRate() {
     return maxRate;
-  }
-
-  /** Returns the name that {@code --with} and {@code --without} use. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns what the fault does, in one or two sentences for users. */

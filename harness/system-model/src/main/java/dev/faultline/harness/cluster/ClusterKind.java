@@ -1,10 +1,10 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.checkers.Labelled;
 import java.util.List;
-import java.util.Locale;
 
 /** The ways in which a cluster's nodes can be run. */
-public enum ClusterKind {
+public enum ClusterKind implements Labelled {
   /** Each node is a local process on 127.0.0.1. */
   PROCESS,
   /** Each node is a container on a network dedicated to the cluster. */
@@ -15,11 +15,6 @@ public enum ClusterKind {
   EXISTING,
   /** Each node runs on a simulated machine, in virtual time. */
   SIMULATED;
-
-  /** Returns the lowercase name that users write for this kind. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   /**
    * Returns the link backends that this kind supports. The first is the default, unless the fault

@@ -1,9 +1,9 @@
 package dev.faultline.harness.cluster;
 
-import java.util.Locale;
+import dev.faultline.checkers.Labelled;
 
 /** The mechanism that injects network faults into the links between nodes. */
-public enum LinkBackend {
+public enum LinkBackend implements Labelled {
   /**
    * One TCP proxy per directed link. Supports one-way and two-way partitions, latency, bandwidth
    * limits, slicing and connection resets. It operates on streams, not packets.
@@ -17,10 +17,5 @@ public enum LinkBackend {
   /** None: nodes connect to each other directly, so only node faults are available. */
   DIRECT,
   /** The network of a simulated cluster, which supports all of these faults. */
-  SIMULATED;
-
-  /** Returns the lowercase name that users write for this backend. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  SIMULATED
 }

@@ -1,22 +1,17 @@
 package dev.faultline.harness.crash;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.faults.FileSystemType;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 
 /** Whose behavior at a power loss a run's disks have. */
-public enum DiskModel {
+public enum DiskModel implements Labelled {
   /** Any one of the following three, for each run. */
   ALL,
   EXT4,
   XFS,
   BTRFS;
-
-  /** Returns its name, as users write it. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   /** Returns the file systems among which a run chooses. */
   public Set<FileSystemType> fileSystems() {

@@ -1,11 +1,11 @@
 package dev.faultline.harness.system.client;
 
+import dev.faultline.checkers.Labelled;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 
 /** The error codes of Maelstrom's protocol. */
-enum ErrorCode {
+enum ErrorCode implements Labelled {
   TIMEOUT(0),
   NODE_NOT_FOUND(1),
   NOT_SUPPORTED(10),
@@ -27,11 +27,6 @@ enum ErrorCode {
   /** Returns the code with this number; empty for one that a program has defined itself. */
   static Optional<ErrorCode> of(long number) {
     return Arrays.stream(values()).filter(code -> code.number == number).findFirst();
-  }
-
-  /** Returns the code's name in a history. */
-  String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns whether the operation has not taken effect, and never will. */

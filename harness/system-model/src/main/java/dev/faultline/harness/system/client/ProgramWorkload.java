@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.client;
 
+import dev.faultline.checkers.Labelled;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.RangeTransaction;
@@ -8,10 +9,9 @@ import dev.faultline.workloads.objects.ObjectOperation;
 import dev.faultline.workloads.objects.QueueOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.util.List;
-import java.util.Locale;
 
 /** The built-in workloads for which the protocol has messages. */
-public enum ProgramWorkload {
+public enum ProgramWorkload implements Labelled {
   REGISTER,
   APPEND,
   WR,
@@ -23,11 +23,6 @@ public enum ProgramWorkload {
   QUEUE,
   LOG,
   RULES;
-
-  /** Returns the name that {@code --workload} accepts. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
 
   /** Returns the types of the workload's operations, and of the probes of the recovery check. */
   List<Class<? extends Operation>> operations() {

@@ -1,10 +1,10 @@
 package dev.faultline.harness.system.model;
 
 import com.google.common.collect.Sets;
+import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.nemeses.NodeState;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,16 +21,11 @@ public record Replication(
     implements Ability {
 
   /** When a node may apply an entry. */
-  public enum Mode {
+  public enum Mode implements Labelled {
     /** Only once it is committed, so that a position always means the same entry. */
     CONSENSUS,
     /** At once, so that a failover may discard it. */
-    ASYNCHRONOUS;
-
-    /** Returns the mode's name in system files. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    ASYNCHRONOUS
   }
 
   public Replication {
