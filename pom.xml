@@ -68,6 +68,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <commons-lang3.version>3.20.0</commons-lang3.version>
     <commons-statistics.version>1.2</commons-statistics.version>
     <commons-text.version>1.15.0</commons-text.version>
@@ -266,6 +267,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -21,7 +21,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A directory of {@code harness/lab/bugs}; the README there describes its files.
@@ -201,15 +200,13 @@ record BenchmarkProgram(
    */
   Path install(Path parent) throws IOException {
     List<Path> inputs;
-    try (Stream<Path> files = Files.walk(source)) {
-      inputs =
-          files
-              .filter(Files::isRegularFile)
-              .map(source::relativize)
-              .filter(file -> !file.startsWith("plans"))
-              .sorted()
-              .toList();
-    }
+    inputs =
+        FileTree.walk(source).stream()
+            .filter(Files::isRegularFile)
+            .map(source::relativize)
+            .filter(file -> !file.startsWith("plans"))
+            .sorted()
+            .toList();
     Hasher checksum = Hashing.sha256().newHasher();
     for (Path input : inputs) {
       checksum

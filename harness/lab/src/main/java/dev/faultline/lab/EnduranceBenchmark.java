@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -184,11 +183,10 @@ final class EnduranceBenchmark extends LabCommand {
               .filter(line -> line.startsWith("VmRSS:"))
               .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
               .sum();
-      try (Stream<Path> tree = Files.walk(dataDirectory)) {
-        List<File> files = tree.map(Path::toFile).filter(File::isFile).toList();
-        long dataBytes = files.stream().mapToLong(File::length).sum();
-        return new ResourceUsage(heapBytes, memoryKib * 1024, descriptors, files.size(), dataBytes);
-      }
+      List<File> files =
+          FileTree.walk(dataDirectory).stream().map(Path::toFile).filter(File::isFile).toList();
+      long dataBytes = files.stream().mapToLong(File::length).sum();
+      return new ResourceUsage(heapBytes, memoryKib * 1024, descriptors, files.size(), dataBytes);
     }
 
     /** Returns the node's directory in {@code /proc}. */

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,11 +135,7 @@ final class ObjectHistories {
           event -> {
             line.setLength(0);
             HistoryLines.append(line, count[0]++, event);
-            try {
-              out.append(line);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
+            Uncheck.run(() -> out.append(line));
           };
       new ObjectHistories(settings, writer).emitAllEvents();
     } catch (UncheckedIOException e) {

@@ -7,7 +7,6 @@ import com.google.common.math.LongMath;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -30,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,17 +229,13 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
   public static long diskBytes(Path root) throws IOException {
     Set<Object> seen = new HashSet<>();
     long bytes = 0;
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.toList()) {
-        BasicFileAttributes attributes =
-            Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        boolean hasContent =
-            attributes.isRegularFile()
-                && seen.add(Objects.requireNonNullElse(attributes.fileKey(), file));
-        bytes += diskBytes(hasContent ? attributes.size() : 0);
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+    for (Path file : FileTree.walk(root)) {
+      BasicFileAttributes attributes =
+          Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      boolean hasContent =
+          attributes.isRegularFile()
+              && seen.add(Objects.requireNonNullElse(attributes.fileKey(), file));
+      bytes += diskBytes(hasContent ? attributes.size() : 0);
     }
     return bytes;
   }

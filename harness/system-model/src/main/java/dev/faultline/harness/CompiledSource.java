@@ -1,5 +1,6 @@
 package dev.faultline.harness;
 
+import com.google.common.io.MoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
@@ -78,10 +78,12 @@ public record CompiledSource(Path directory, String mainClass) {
   private static String cacheKey(Path source, String classPathFingerprint) throws IOException {
     StringBuilder keyMaterial =
         new StringBuilder(source.getFileName() + " ").append(Runtime.version());
-    try (Stream<Path> files = Files.list(directoryOf(source))) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".java")).sorted().toList()) {
-        keyMaterial.append(file.getFileName()).append(' ').append(Files.readString(file));
-      }
+    for (Path file :
+        MoreFiles.listFiles(directoryOf(source)).stream()
+            .filter(one -> one.toString().endsWith(".java"))
+            .sorted()
+            .toList()) {
+      keyMaterial.append(file.getFileName()).append(' ').append(Files.readString(file));
     }
     keyMaterial.append(classPathFingerprint);
     return UUID.nameUUIDFromBytes(keyMaterial.toString().getBytes(StandardCharsets.UTF_8))
@@ -146,15 +148,14 @@ public record CompiledSource(Path directory, String mainClass) {
     for (String entry : classPath.split(File.pathSeparator, -1)) {
       all.append(entry);
       if (Files.exists(Path.of(entry))) {
-        try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
-          // Each use of a cache entry changes the time of its directory.
-          files
-              .filter(Files::isRegularFile)
-              .sorted()
-              .map(Path::toFile)
-              .forEach(file ->
-                  all.append(file).append(' ').append(file.length()).append(file.lastModified()));
-        }
+        // For a JAR, yields just that file.
+        // Each use of a cache entry changes the time of its directory.
+        FileTree.walk(Path.of(entry)).stream()
+            .filter(Files::isRegularFile)
+            .sorted()
+            .map(Path::toFile)
+            .forEach(file ->
+                all.append(file).append(' ').append(file.length()).append(file.lastModified()));
       }
     }
     return all.toString();

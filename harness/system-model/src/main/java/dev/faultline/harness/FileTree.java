@@ -2,8 +2,8 @@ package dev.faultline.harness;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +54,8 @@ public final class FileTree {
               .formatted(root, Files.readSymbolicLink(root)));
     }
     if (Files.isDirectory(root)) {
-      try (Stream<Path> children = Files.list(root)) {
-        for (Path child : children.toList()) {
-          delete(child);
-        }
+      for (Path child : MoreFiles.listFiles(root)) {
+        delete(child);
       }
     }
   }
@@ -112,9 +111,7 @@ public final class FileTree {
 
   /** Schedules {@code root} and its current contents for deletion when this JVM exits. */
   public static void deleteOnExit(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) { // The JVM deletes in reverse order.
-      files.map(Path::toFile).forEach(File::deleteOnExit);
-    }
+    walk(root).forEach(file -> file.toFile().deleteOnExit()); // The JVM deletes in reverse order.
   }
 
   /** Creates {@code directory} if necessary, and writes {@code files} into it by name. */
@@ -122,6 +119,18 @@ public final class FileTree {
     Files.createDirectories(directory);
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Files.write(directory.resolve(file.getKey()), file.getValue());
+    }
+  }
+
+  /**
+   * Returns {@code root} and everything in it, each directory before its contents. Follows no
+   * links.
+   */
+  public static List<Path> walk(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.toList();
+    } catch (UncheckedIOException e) { // A directory that cannot be read.
+      throw e.getCause();
     }
   }
 }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -73,14 +72,16 @@ final class JarCommand extends FaultlineCommand {
   }
 
   private List<String> findJavaSourcePaths() throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      List<String> sources =
-          files.map(Path::toString).filter(name -> name.endsWith(".java")).sorted().toList();
-      if (sources.isEmpty()) {
-        throw new NoSuchFileException(folder.resolve("*.java").toString());
-      }
-      return sources;
+    List<String> sources =
+        FileTree.walk(folder).stream()
+            .map(Path::toString)
+            .filter(name -> name.endsWith(".java"))
+            .sorted()
+            .toList();
+    if (sources.isEmpty()) {
+      throw new NoSuchFileException(folder.resolve("*.java").toString());
     }
+    return sources;
   }
 
   /** Runs a JDK tool, and returns whether it succeeded. */

@@ -1,6 +1,7 @@
 package dev.faultline.harness.disk;
 
 import com.google.common.collect.Range;
+import com.google.common.io.MoreFiles;
 import com.sun.jna.LastErrorException;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.harness.crash.CrashModel;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -321,13 +321,11 @@ final class DiskFiles {
   }
 
   static List<String> list(DiskFile directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory.path())) {
-      return entries
-          .map(entry -> entry.getFileName().toString())
-          .filter(name -> !name.equals(PROBE_FILE_NAME))
-          .sorted()
-          .toList();
-    }
+    return MoreFiles.listFiles(directory.path()).stream()
+        .map(entry -> entry.getFileName().toString())
+        .filter(name -> !name.equals(PROBE_FILE_NAME))
+        .sorted()
+        .toList();
   }
 
   void write(DiskFile file, ByteBuffer data, long position) throws IOException {

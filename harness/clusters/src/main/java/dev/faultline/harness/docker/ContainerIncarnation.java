@@ -8,13 +8,13 @@ import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.NodeExit;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * One incarnation of a node's container, created before the container starts. It appends the
@@ -178,11 +178,7 @@ final class ContainerIncarnation {
 
     @Override
     public synchronized void onNext(Frame frame) {
-      try {
-        file.write(frame.getPayload());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      Uncheck.run(() -> file.write(frame.getPayload()));
     }
 
     @Override

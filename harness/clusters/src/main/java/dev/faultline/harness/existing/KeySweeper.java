@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.Uncheck;
 
 /** Removes the data that a crashed run left in an existing cluster. */
 public final class KeySweeper implements Sweeper {
@@ -109,14 +110,11 @@ public final class KeySweeper implements Sweeper {
       systemLoader.withSystem(
           source,
           system -> {
-            try {
-              ExistingCluster.keyspaceOf(system, prefix)
-                  .orElseThrow(() -> new IOException("the system no longer supports cleanup"))
-                  .remove(endpoints);
-              return prefix;
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
+            Uncheck.run(() ->
+                ExistingCluster.keyspaceOf(system, prefix)
+                    .orElseThrow(() -> new IOException("the system no longer supports cleanup"))
+                    .remove(endpoints));
+            return prefix;
           });
     } catch (UncheckedIOException | UserError e) { // The system file may have been deleted.
       throw new SweepPostponedException("keys under " + prefix, e);

@@ -2,6 +2,7 @@ package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
@@ -68,9 +69,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
         .forEach(entry -> code.add(Path.of(entry)));
     for (String cache : List.of("libraries", "drivers")) {
       if (Files.isDirectory(FileTree.cacheDirectory().resolve(cache))) {
-        try (Stream<Path> entries = Files.list(FileTree.cacheDirectory().resolve(cache))) {
-          entries.forEach(code::add);
-        }
+        MoreFiles.listFiles(FileTree.cacheDirectory().resolve(cache)).forEach(code::add);
       }
     }
     code.forEach(path -> files.allow(path, unused -> true));

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.SparseFiles;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -231,10 +231,8 @@ final class FileCorruption implements Corruption {
           Files.readAttributes(path, "unix:dev,nlink,isDirectory,isRegularFile", NOFOLLOW_LINKS);
       String name = root.relativize(path).toString();
       if (Boolean.TRUE.equals(stat.get("isDirectory")) && rootDeviceId.equals(stat.get("dev"))) {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-          for (Path entry : entries) {
-            collectDamageableFiles(root, entry, rootDeviceId, found);
-          }
+        for (Path entry : MoreFiles.listFiles(path)) {
+          collectDamageableFiles(root, entry, rootDeviceId, found);
         }
       } else if (Boolean.TRUE.equals(stat.get("isRegularFile"))
           && Objects.equals(stat.get("nlink"), 1)

@@ -7,10 +7,10 @@ import dev.faultline.harness.simulation.sites.ThreadStall;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 
 /** A run's {@code stalls.json}, which records when and where threads stalled at random. */
 public final class StallsFile {
@@ -50,12 +50,9 @@ public final class StallsFile {
 
   /** Returns the stalls of a stored run, in order. */
   public static List<Stall> read(RunDirectory directory) {
-    try {
-      return Files.exists(directory.stalls())
-          ? JsonFiles.read(directory.stalls(), Contents.class, VERSION).stalls()
-          : List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() ->
+        Files.exists(directory.stalls())
+            ? JsonFiles.read(directory.stalls(), Contents.class, VERSION).stalls()
+            : List.of());
   }
 }

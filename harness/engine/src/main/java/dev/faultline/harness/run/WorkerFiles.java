@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** The files through which a coordinator and one worker exchange a job and its results. */
@@ -75,20 +76,13 @@ record WorkerFiles(Path directory) {
 
   /** Records the run's directory before the run starts, so that it is known if the worker dies. */
   void writeRunDirectory(Path run) {
-    try {
-      JsonFiles.write(directory.resolve(RUN_DIRECTORY), new Location(VERSION, run.toString()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() ->
+        JsonFiles.write(directory.resolve(RUN_DIRECTORY), new Location(VERSION, run.toString())));
   }
 
   /** Must precede the deletion of the run's directory, whose name another run may then take. */
   void forgetRunDirectory() {
-    try {
-      Files.deleteIfExists(directory.resolve(RUN_DIRECTORY));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.deleteIfExists(directory.resolve(RUN_DIRECTORY)));
   }
 
   /** Returns the run's directory; empty if it never had one, or the worker has deleted it. */

@@ -2,6 +2,7 @@ package dev.faultline.harness.commands;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,14 +95,9 @@ public final class CommandFiles {
     return TestCommand.requireExecutable(found);
   }
 
-  private static List<Path> listSorted(Path folder) throws IOException {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
-      all.forEach(files::add);
-    }
-    files.sort(Comparator.naturalOrder());
-    return files;
-  }
+private static List<Path> listSorted(Path folder) throws IOException {
+return MoreFiles.listFiles(folder).stream().sorted().toList();
+}
 
   /** Returns the directory that contains a command, which is also its working directory. */
   public Path folder(TestCommand command) {

@@ -9,7 +9,6 @@ import dev.faultline.harness.image.ImageResolver;
 import dev.faultline.harness.image.RootedPaths;
 import dev.faultline.harness.image.UnpackedImage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 
 /** Inspects the images of services in their unpacked form, which needs no container engine. */
 public record UnpackedServiceImages(ImageResolver images) implements ComposeFile.Images {
@@ -43,11 +43,8 @@ public record UnpackedServiceImages(ImageResolver images) implements ComposeFile
 
   @Override
   public boolean hasTestCommands(Service service) {
-    try {
-      return Files.exists(RootedPaths.resolve(imageOf(service).root(), COMMANDS.toString()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(
+        () -> Files.exists(RootedPaths.resolve(imageOf(service).root(), COMMANDS.toString())));
   }
 
   /**

@@ -39,7 +39,6 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.rules.NamedOperation;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
 import java.nio.file.NoSuchFileException;
@@ -54,6 +53,7 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The system that a scenario names and the available workloads, together with the class loader of
@@ -307,11 +307,7 @@ record LoadedSystem(
   }
 
   private static void close(URLClassLoader loader) {
-    try {
-      loader.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(loader::close);
   }
 
   /**

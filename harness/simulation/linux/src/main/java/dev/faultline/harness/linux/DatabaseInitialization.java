@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,11 +104,7 @@ final class DatabaseInitialization {
 
   private void onStart(LinuxNode node) {
     ContainerFileSystem files = Objects.requireNonNull(node.view().container());
-    try {
-      initialFileCount = files.countWritableFiles();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    initialFileCount = Uncheck.get(files::countWritableFiles);
     node.setSoleExecListener(() -> saveIfInitialized(node, files));
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that this host can trace and confine Linux programs, by running one. */
@@ -141,11 +142,7 @@ final class HostCheck {
   private static @Nullable IOException attempt(Path parent, Probe probe) {
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       tracer.run(() -> {
-        try {
-          runInScratchDirectory(parent, probe);
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
+        Uncheck.run(() -> runInScratchDirectory(parent, probe));
       });
       return null;
     } catch (UncheckedIOException e) {

@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,16 +116,14 @@ final class InitializationCache {
   }
 
   private static void hashTree(Path root, Hasher hasher) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted().toList()) {
-        hasher
-            .putUnencodedChars(root.relativize(file) + "\0")
-            .putInt((int) Files.getAttribute(file, "unix:mode", NOFOLLOW_LINKS));
-        if (Files.isSymbolicLink(file)) {
-          hasher.putUnencodedChars(Files.readSymbolicLink(file) + "\0");
-        } else if (Files.isRegularFile(file)) {
-          hasher.putBytes(MoreFiles.asByteSource(file).hash(Hashing.sha256()).asBytes());
-        }
+    for (Path file : FileTree.walk(root).stream().sorted().toList()) {
+      hasher
+          .putUnencodedChars(root.relativize(file) + "\0")
+          .putInt((int) Files.getAttribute(file, "unix:mode", NOFOLLOW_LINKS));
+      if (Files.isSymbolicLink(file)) {
+        hasher.putUnencodedChars(Files.readSymbolicLink(file) + "\0");
+      } else if (Files.isRegularFile(file)) {
+        hasher.putBytes(MoreFiles.asByteSource(file).hash(Hashing.sha256()).asBytes());
       }
     }
   }

@@ -19,13 +19,12 @@ import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.Protocol.Message;
 import dev.faultline.raft.node.HostedNode;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,11 +163,7 @@ abstract class IncarnationObserver implements HostedNode.Host {
   }
 
   private List<String> diskFileNames() {
-    try {
-      return machine.disk().fileNames();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> machine.disk().fileNames());
   }
 
   @Override

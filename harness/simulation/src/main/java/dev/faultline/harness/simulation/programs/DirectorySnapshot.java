@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.simulation.TraceEvent.ByteRange;
 import dev.faultline.harness.simulation.TraceEvent.FileLoss;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The contents of the regular files below a directory at one moment. Comparing the snapshots before
@@ -56,15 +56,13 @@ final class DirectorySnapshot {
   DirectorySnapshot(DiskMount mount) throws IOException {
     this.mount = mount;
     Path directory = mount.changedFiles();
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path file : all.toList()) {
-        Path relative = directory.relativize(file);
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-            && !mount.root().resolve(relative).startsWith(mount.backups())
-            && Files.isReadable(file)
-            && Files.size(file) <= MAX_FILE_BYTES) {
-          files.put(mount.name().resolve(relative).toString(), read(file));
-        }
+    for (Path file : FileTree.walk(directory)) {
+      Path relative = directory.relativize(file);
+      if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+          && !mount.root().resolve(relative).startsWith(mount.backups())
+          && Files.isReadable(file)
+          && Files.size(file) <= MAX_FILE_BYTES) {
+        files.put(mount.name().resolve(relative).toString(), read(file));
       }
     }
   }

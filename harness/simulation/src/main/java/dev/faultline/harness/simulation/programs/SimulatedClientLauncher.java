@@ -13,7 +13,6 @@ import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.harness.system.machine.RunCertificates;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,11 +177,7 @@ final class SimulatedClientLauncher implements ClientLauncher {
     @Override
     public void kill() {
       if (children.remove(this) && machine != null) {
-        try {
-          machine.kill();
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
+        Uncheck.run(machine::kill);
       }
     }
   }

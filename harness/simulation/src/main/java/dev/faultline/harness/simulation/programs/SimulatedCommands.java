@@ -10,7 +10,6 @@ import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * Runs test commands inside the simulation, sharing the nodes' clock and network. Each command is a
@@ -125,12 +125,8 @@ final class SimulatedCommands implements CommandRunner {
       if (exitResult.isDone()) {
         return;
       }
-      try {
-        machine.kill(); // Also kills its child processes.
-        FileTree.delete(home);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      Uncheck.run(machine::kill); // Also kills its child processes.
+      Uncheck.run(() -> FileTree.delete(home));
       TestCommandResult result = execution.finish(code);
       String unsupportedFeature = code == 0 ? null : machine.unsupportedFeature();
       if (unsupportedFeature == null) {

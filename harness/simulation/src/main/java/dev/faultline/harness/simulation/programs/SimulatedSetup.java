@@ -9,7 +9,6 @@ import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * Runs the commands of setup steps and membership changes inside the simulation, each as a Linux
@@ -81,24 +81,15 @@ final class SimulatedSetup {
   }
 
   private static String readLogWithUnsupportedNote(Path log, NodeMachine machine) {
-    try {
-      String unsupportedFeature = machine.unsupportedFeature();
-      return (Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "")
-          + (unsupportedFeature == null
-              ? ""
-              : "The simulator does not provide " + unsupportedFeature + ".");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    String missing = machine.unsupportedFeature();
+    byte[] output = Files.exists(log) ? Uncheck.apply(Files::readAllBytes, log) : new byte[0];
+    return new String(output, StandardCharsets.UTF_8)
+        + (missing == null ? "" : "The simulator does not provide " + missing + ".");
   }
 
   private void kill(NodeMachine machine) {
-    try {
-      running.remove(machine);
-      machine.kill(); // Also kills its child processes.
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    running.remove(machine);
+    Uncheck.run(machine::kill); // Also kills its child processes.
   }
 
   /** Kills the commands that are still running. */

@@ -1,6 +1,7 @@
 package dev.faultline.harness.system.file;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UnpackedFiles;
 import dev.faultline.harness.UserError;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The copy of the built-in systems in this library, for programs that use it without an
@@ -53,10 +53,8 @@ final class PackagedSystems {
 
   private static Map<String, byte[]> readAll(Path root) throws IOException {
     Map<String, byte[]> contents = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        contents.put(root.relativize(file).toString(), Files.readAllBytes(file));
-      }
+    for (Path file : FileTree.walk(root).stream().filter(Files::isRegularFile).toList()) {
+      contents.put(root.relativize(file).toString(), Files.readAllBytes(file));
     }
     return contents;
   }

@@ -1,12 +1,11 @@
 package dev.faultline.harness.system.model;
 
 import com.google.common.io.Resources;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * How often simulated runs detected each injectable bug of a system. The file format has one
@@ -31,11 +30,8 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
 
   /** Reads the resource {@code name}, relative to {@code owner}. */
   public static DetectionRates ofResource(Class<?> owner, String name) {
-    try {
-      return parse(Resources.toString(Resources.getResource(owner, name), StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() ->
+        parse(Resources.toString(Resources.getResource(owner, name), StandardCharsets.UTF_8)));
   }
 
   public static DetectionRates parse(String text) {

@@ -221,11 +221,9 @@ public final class ContainerStorage {
     }
     ContainerMounts.create(copy.resolveSibling(""), /* isDirectory= */ true);
     SparseCopy.copyTree(real, copy);
-    try (Stream<Path> files = Files.walk(copy)) {
-      for (Path file : files.toList()) {
-        Files.getFileAttributeView(file, BasicFileAttributeView.class, NOFOLLOW_LINKS)
-            .setTimes(INITIAL_TIME, INITIAL_TIME, null);
-      }
+    for (Path file : FileTree.walk(copy)) {
+      Files.getFileAttributeView(file, BasicFileAttributeView.class, NOFOLLOW_LINKS)
+          .setTimes(INITIAL_TIME, INITIAL_TIME, null);
     }
     return copy;
   }

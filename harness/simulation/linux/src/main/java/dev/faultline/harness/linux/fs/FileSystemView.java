@@ -5,7 +5,6 @@ import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
 import dev.faultline.harness.image.RootedPaths;
 import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -16,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,11 +212,7 @@ public final class FileSystemView {
   /** Must be called before a program changes, renames or removes a file. */
   public void beforeChange(Lookup file) {
     if (container != null) {
-      try {
-        container.beforeChange(file.path);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      Uncheck.run(() -> container.beforeChange(file.path));
     }
   }
 

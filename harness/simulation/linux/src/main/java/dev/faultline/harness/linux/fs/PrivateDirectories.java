@@ -3,6 +3,7 @@ package dev.faultline.harness.linux.fs;
 import static dev.faultline.harness.linux.abi.Stat.S_IRWXU;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,10 +100,8 @@ public final class PrivateDirectories implements AutoCloseable {
   static void delete(Path path) throws IOException {
     if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
       Files.setAttribute(path, "unix:mode", S_IRWXU);
-      try (Stream<Path> entries = Files.list(path)) {
-        for (Path entry : entries.toList()) {
-          delete(entry);
-        }
+      for (Path entry : MoreFiles.listFiles(path)) {
+        delete(entry);
       }
     }
     Files.deleteIfExists(path);

@@ -14,6 +14,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.MOUNT;
 import static dev.faultline.harness.linux.abi.SystemCall.OPEN;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.image.RootedPaths;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.InjectedCalls;
@@ -28,7 +29,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,16 +175,14 @@ public final class WritableLayer implements Closeable {
    * replaced directory.
    */
   boolean isCopyable() throws IOException {
-    try (Stream<Path> files = Files.walk(upper)) {
-      for (Path file : files.toList()) {
-        BasicFileAttributes type =
-            Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS);
-        if (type.isOther()
-            || (type.isDirectory()
-                && Files.exists(RootedPaths.resolve(image, upper.relativize(file).toString()))
-                && Files.readAttributes(file, "user:*").containsKey("overlay.opaque"))) {
-          return false;
-        }
+    for (Path file : FileTree.walk(upper)) {
+      BasicFileAttributes type =
+          Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS);
+      if (type.isOther()
+          || (type.isDirectory()
+              && Files.exists(RootedPaths.resolve(image, upper.relativize(file).toString()))
+              && Files.readAttributes(file, "user:*").containsKey("overlay.opaque"))) {
+        return false;
       }
     }
     return true;

@@ -63,6 +63,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -306,11 +307,8 @@ final class AioCalls implements SyscallHandler {
           disk.addFaultListener(this);
           return;
         }
-        try {
-          request.complete(WritebackErrors.finishSync(process, fd, sync) ? result : -Errno.EIO);
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
+        Uncheck.run(() ->
+            request.complete(WritebackErrors.finishSync(process, fd, sync) ? result : -Errno.EIO));
       }
     }.run();
   }

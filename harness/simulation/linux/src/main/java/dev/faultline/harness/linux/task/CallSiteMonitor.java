@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** Reports system calls to their node's {@link CallSites}, and carries out failpoints. */
@@ -167,11 +168,7 @@ final class CallSiteMonitor {
 
   /** Counts a call that bypasses the scheduler, which none does while a failpoint could act. */
   static void countUnscheduled(LinuxThread thread) {
-    try {
-      report(thread, oftenFails(thread) ? unused -> {} : Visit::end, unused -> {});
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> report(thread, oftenFails(thread) ? unused -> {} : Visit::end, unused -> {}));
   }
 
   /** Counts a new call if it has a site. Returns false if a mutation replaces the call. */

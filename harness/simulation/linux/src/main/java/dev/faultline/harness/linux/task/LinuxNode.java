@@ -8,8 +8,6 @@ import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.BusyNodeBackoff;
 import dev.faultline.harness.simulation.sites.CallSites;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +21,7 @@ import java.util.WeakHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a node, from start to exit: its main process and all descendants. */
@@ -350,16 +349,13 @@ public final class LinuxNode implements DescriptorOwner {
   }
 
   private void appendToLog(String message) {
-    try {
-      Files.writeString(
-          log,
-          "[simulation: " + message + "]\n",
-          StandardCharsets.UTF_8,
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() ->
+        Files.writeString(
+            log,
+            "[simulation: " + message + "]\n",
+            StandardCharsets.UTF_8,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.APPEND));
   }
 
   /** Returns whether this node has a busy loop that only the {@link BusyLoopWatchdog} can end. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the stacks and core files of all processes of a node. */
@@ -56,14 +57,8 @@ public final class LinuxSnapshots {
   }
 
   private static Path programOf(LinuxProcess process) {
-    try {
-      return process
-          .node()
-          .view()
-          .codeFile(Files.readSymbolicLink(FdInfo.procPath(process, "exe")));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() ->
+        process.node().view().codeFile(Files.readSymbolicLink(FdInfo.procPath(process, "exe"))));
   }
 
   private static Path writeCore(LinuxProcess process, Path directory) {

@@ -11,11 +11,11 @@ import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.sites.FunctionCoverage;
 import dev.faultline.nemeses.SitePattern;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,15 +146,12 @@ final class ProgramBreakpoints {
 
   private void onEntryPoint(LinuxThread thread) {
     thread.tracee.patchByte(entryPoint, entryByte);
-    try {
-      mappings =
-          MemoryRegion.of(thread.tracee.tid()).stream()
-              .filter(each ->
-                  each.isExecutable() && each.hasFile() && !each.isShared() && !each.isWritable())
-              .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    mappings =
+        Uncheck.get(() ->
+            MemoryRegion.of(thread.tracee.tid()).stream()
+                .filter(each ->
+                    each.isExecutable() && each.hasFile() && !each.isShared() && !each.isWritable())
+                .toList());
     FunctionCoverage recorder = instrumentation.coverage();
     if (recorder != null) {
       coverage =

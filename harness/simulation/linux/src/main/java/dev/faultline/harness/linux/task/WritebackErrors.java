@@ -5,13 +5,12 @@ import static dev.faultline.harness.linux.abi.Fcntl.F_SETSIG;
 import static dev.faultline.harness.linux.abi.Signal.SIGIO;
 import static dev.faultline.harness.linux.abi.SystemCall.FCNTL;
 
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Reports a failed write-back once to each open file description of the file, as Linux does since
@@ -53,15 +52,13 @@ public final class WritebackErrors {
   private static void setPendingErrorOnOpenFiles(LinuxProcess process, Set<Long> inodes)
       throws IOException {
     LinuxNode node = process.node();
-    try (Stream<Path> links = Files.list(FdInfo.procPath(process, "fd"))) {
-      for (Path link : links.toList()) {
-        int fd = Integer.parseInt(String.valueOf(link.getFileName()));
-        FdInfo file = node.realFds().describe(process, fd);
-        if (file != null
-            && inodes.contains(file.inode())
-            && node.disk().model().contains(file.diskPath())) {
-          node.realFds().call(process, FCNTL, fd, F_SETSIG, SIGIO);
-        }
+    for (Path link : MoreFiles.listFiles(FdInfo.procPath(process, "fd"))) {
+      int fd = Integer.parseInt(String.valueOf(link.getFileName()));
+      FdInfo file = node.realFds().describe(process, fd);
+      if (file != null
+          && inodes.contains(file.inode())
+          && node.disk().model().contains(file.diskPath())) {
+        node.realFds().call(process, FCNTL, fd, F_SETSIG, SIGIO);
       }
     }
   }
