@@ -72,8 +72,6 @@ public final class JsonFiles {
   /** Makes every record component required and non-null, unless it is annotated otherwise. */
   private static final class AllRequired extends JacksonAnnotationIntrospector {
 
-    private static final long serialVersionUID = 1L;
-
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
       Boolean marked = super.hasRequiredMarker(config, member);

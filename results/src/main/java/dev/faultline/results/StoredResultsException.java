@@ -6,8 +6,6 @@ package dev.faultline.results;
  */
 public final class StoredResultsException extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   public StoredResultsException(String message) {
     super(message);
   }

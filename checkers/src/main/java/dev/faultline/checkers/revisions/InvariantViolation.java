@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A violated guarantee. It is thrown to stop checking the operation that revealed it. */
 final class InvariantViolation extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   private final RevisionAnomaly kind;
 
   private final About about;

@@ -4,7 +4,6 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
-import java.io.Serial;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,8 +177,6 @@ final class ChaosInvocation
 
   /** A suppressed exception that prints the reproduction command below a failure's stack trace. */
   private static final class ReproduceHint extends Exception {
-
-    @Serial private static final long serialVersionUID = 1L;
 
     ReproduceHint(String command) {
       super("again: " + command, null, false, false);

@@ -1,14 +1,10 @@
 package dev.faultline.junit;
 
-import java.io.Serial;
-
 /**
  * Thrown when a cluster cannot be started, because this machine lacks a prerequisite or the nodes
  * did not become ready. The message suggests a remedy. Nothing is left running.
  */
 public final class NotReadyException extends RuntimeException {
-
-  @Serial private static final long serialVersionUID = 1L;
 
   NotReadyException(String message, Throwable cause) {
     super(message, cause);

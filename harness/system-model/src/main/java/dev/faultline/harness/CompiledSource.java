@@ -32,7 +32,6 @@ public record CompiledSource(Path directory, String mainClass) {
 
   /** Thrown when compilation fails. The message is the compiler's output. */
   public static final class DoesNotCompileException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     DoesNotCompileException(String diagnostics) {
       super(diagnostics);

@@ -6,8 +6,6 @@ package dev.faultline.harness;
  */
 public class EnvironmentException extends Exception {
 
-  private static final long serialVersionUID = 1L;
-
   private final String what;
   private final String remedy;
 

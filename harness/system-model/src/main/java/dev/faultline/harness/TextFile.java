@@ -35,8 +35,6 @@ public final class TextFile {
    */
   public static final class UnreadableException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     UnreadableException(String message) {
       super(message);
     }

@@ -6,8 +6,6 @@ package dev.faultline.harness;
  */
 public class UserError extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   private final String location;
   private final String problem;
 

@@ -7,8 +7,6 @@ import java.util.concurrent.CompletionException;
 /** Signals that an etcd call ended with an error or without a response. */
 public final class CallFailure extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   /** The prefix of etcd's own error messages. Receiving one proves that the connection works. */
   private static final String SERVER_MESSAGE_PREFIX = "etcdserver:";
 

@@ -38,8 +38,6 @@ public final class Deadline {
    */
   public static final class OutOfTimeException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     private OutOfTimeException() {
       super("out of time", null, false, false);
     }

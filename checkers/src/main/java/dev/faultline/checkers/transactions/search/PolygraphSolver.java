@@ -52,8 +52,6 @@ final class PolygraphSolver implements ResumableSolver {
   /** Thrown when the search exceeds its memory budget. */
   static final class OutOfMemoryBudgetException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     OutOfMemoryBudgetException() {
       super("out of memory", null, false, false);
     }

@@ -76,8 +76,6 @@ public enum EtcdError {
    */
   public static final class EtcdException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     private final EtcdError error;
 
     EtcdException(EtcdError error) {

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 public class StorageException extends IOException {
 
-  private static final long serialVersionUID = 1L;
-
   public StorageException(String message) {
     this(message, null);
   }
@@ -21,8 +19,6 @@ public class StorageException extends IOException {
    * lost.
    */
   public static final class CorruptLogException extends StorageException {
-
-    private static final long serialVersionUID = 1L;
 
     private final String file;
     private final long offsetBytes;

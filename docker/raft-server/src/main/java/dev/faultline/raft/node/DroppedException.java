@@ -6,8 +6,6 @@ package dev.faultline.raft.node;
  */
 public final class DroppedException extends Exception {
 
-  private static final long serialVersionUID = 1L;
-
   public enum Reason {
     TOO_MANY_REQUESTS,
     TOO_LARGE,

@@ -2,8 +2,6 @@ package dev.faultline.raft.server;
 
 final class StartException extends Exception {
 
-  private static final long serialVersionUID = 1L;
-
   final int exitCode;
 
   StartException(String message, int exitCode, Throwable cause) {
@@ -32,8 +30,6 @@ final class StartException extends Exception {
   }
 
   static final class ConfigException extends Exception {
-
-    private static final long serialVersionUID = 1L;
 
     ConfigException(String message) {
       super(message);

@@ -79,8 +79,6 @@ public record TlsFile(String option, Path path) {
 
   public static final class TlsFileException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     TlsFileException(String message) {
       super(message);
     }

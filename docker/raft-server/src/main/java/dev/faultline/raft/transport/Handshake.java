@@ -124,8 +124,6 @@ final class Handshake {
 
   static final class ProtocolException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     ProtocolException(String message) {
       super(message);
     }

@@ -27,8 +27,6 @@ record ClusterNetwork(String id, Subnet subnet) {
   /** Another live run has the same id, as Faultline processes in two containers can. */
   static final class NameTakenException extends EnvironmentException {
 
-    private static final long serialVersionUID = 1L;
-
     NameTakenException(String runId, Throwable cause) {
       super(
           "another run with the id " + runId + " is using this container engine",

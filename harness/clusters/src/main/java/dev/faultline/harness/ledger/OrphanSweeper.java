@@ -172,8 +172,6 @@ public final class OrphanSweeper {
    */
   public static final class SweepPostponedException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     public SweepPostponedException(String message, Throwable cause) {
       super(message, cause);
     }

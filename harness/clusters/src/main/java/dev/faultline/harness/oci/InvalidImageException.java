@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** Thrown if an image cannot be used because of its content. */
 final class InvalidImageException extends IOException {
-  private static final long serialVersionUID = 1L;
 
   private final String remedy;
 

@@ -33,8 +33,6 @@ public final class ToxiproxyServer implements AutoCloseable {
   /** An error response, with the HTTP status and message that Toxiproxy would return. */
   private static final class ApiException extends Exception {
 
-    private static final long serialVersionUID = 1L;
-
     private final int status;
 
     ApiException(int status, String message) {

@@ -195,8 +195,6 @@ public final class ClusterFaults implements CustomFaults {
   /** Thrown when an action of a fault provider fails. */
   private static final class FaultFailedException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     FaultFailedException(String message) {
       super(message);
     }

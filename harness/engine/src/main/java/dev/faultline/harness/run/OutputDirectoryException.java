@@ -11,8 +11,6 @@ import java.nio.file.Path;
 /** Thrown when results cannot be stored in the output directory. Nothing has been started. */
 public final class OutputDirectoryException extends EnvironmentException {
 
-  private static final long serialVersionUID = 1L;
-
   /**
    * Creates an exception for a failure to write to {@code directory}.
    *

@@ -17,8 +17,6 @@ final class CrashAfterWrite {
   /** Thrown to abort the current task of a node whose machine has lost power. */
   static final class PowerFailure extends Error {
 
-    private static final long serialVersionUID = 1;
-
     private PowerFailure(String change) {
       super("lost power right after '" + change + "'", null, false, false);
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** Signals that a node was not queried, because its replacement as a member is incomplete. */
 public final class NotMemberException extends IOException {
-  private static final long serialVersionUID = 1L;
 
   NotMemberException(String message) {
     super(message);

@@ -16,8 +16,6 @@ public final class StageFailure {
    */
   private static final class Wrapped extends CompletionException {
 
-    private static final long serialVersionUID = 1L;
-
     Wrapped(Throwable cause) {
       super(cause);
     }

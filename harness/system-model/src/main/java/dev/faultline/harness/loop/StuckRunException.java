@@ -8,8 +8,6 @@ import java.util.stream.Collectors;
 /** Thrown if a run cannot get to its end. It has the stacks that this JVM's threads had then. */
 public final class StuckRunException extends EnvironmentException {
 
-  private static final long serialVersionUID = 1;
-
   private final StringBuilder stacks = new StringBuilder();
 
   /** Creates the exception, and takes the stacks. */

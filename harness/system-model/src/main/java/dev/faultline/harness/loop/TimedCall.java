@@ -124,8 +124,6 @@ public final class TimedCall<T> {
   /** Signals a timeout. It has no stack trace, because a run creates thousands of them. */
   public static final class OverdueException extends TimeoutException {
 
-    private static final long serialVersionUID = 1L;
-
     public OverdueException(String message) {
       super(message);
     }

@@ -10,8 +10,6 @@ import java.util.List;
  */
 public final class InvariantViolationException extends RuntimeException {
 
-  private static final long serialVersionUID = 1L;
-
   private final transient About about;
   private final transient List<NodeEvent> events;
 

@@ -29,8 +29,6 @@ public interface Maintenance extends FaultProvider {
   /** Signals that a node rejected an operation, or could not be reached. */
   final class RejectedException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     public RejectedException(String reason) {
       super(reason);
     }

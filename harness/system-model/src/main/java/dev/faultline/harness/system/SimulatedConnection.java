@@ -24,8 +24,6 @@ public interface SimulatedConnection extends ClientEndpoint {
   /** Signals that the node is down, or went down while it was processing a request. */
   final class UnreachableException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     private final boolean sent;
 
     /**

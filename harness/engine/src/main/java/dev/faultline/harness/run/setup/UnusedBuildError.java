@@ -9,7 +9,6 @@ import dev.faultline.harness.system.model.SystemDescription;
 /** Thrown if the user named a program or an image, but the cluster would run some other build. */
 public final class UnusedBuildError extends UserError {
 
-  private static final long serialVersionUID = 1L;
   private static final String PROGRAM_IN_CONTAINER =
       "containers cannot run --program; name the build with --image";
 

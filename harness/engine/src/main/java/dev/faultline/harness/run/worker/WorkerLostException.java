@@ -4,7 +4,6 @@ import dev.faultline.harness.EnvironmentException;
 
 /** Thrown if a worker process ends during a run. That says nothing about the system under test. */
 public final class WorkerLostException extends EnvironmentException {
-  private static final long serialVersionUID = 1;
 
   WorkerLostException(int exitCode, String output) {
     super(

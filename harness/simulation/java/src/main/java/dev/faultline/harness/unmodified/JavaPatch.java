@@ -54,7 +54,6 @@ final class JavaPatch {
 
   /** Thrown if this JDK lacks a member that the patch relies on. */
   static final class UnsupportedJdkException extends Exception {
-    private static final long serialVersionUID = 1;
 
     UnsupportedJdkException(String missing) {
       super(missing);

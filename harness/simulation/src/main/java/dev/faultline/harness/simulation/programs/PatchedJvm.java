@@ -28,8 +28,6 @@ public interface PatchedJvm {
   /** Thrown if a program cannot run inside this JVM, but might run as a Linux program. */
   final class UnsupportedProgramException extends EnvironmentException {
 
-    private static final long serialVersionUID = 1;
-
     /** Creates an exception from the reason and a suggested remedy. */
     public UnsupportedProgramException(String message, String remedy) {
       super(message, remedy);

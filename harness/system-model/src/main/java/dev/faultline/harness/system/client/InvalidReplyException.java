@@ -2,7 +2,6 @@ package dev.faultline.harness.system.client;
 
 /** Thrown if a line of a client program's output violates the protocol. */
 final class InvalidReplyException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   /** Creates an exception whose {@code problem} continues the words "the client program". */
   InvalidReplyException(String problem) {

@@ -291,8 +291,6 @@ sealed interface FileFaultAction {
    */
   final class NotFoundException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     NotFoundException(String message) {
       super(message);
     }

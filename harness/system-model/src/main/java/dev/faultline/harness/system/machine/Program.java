@@ -77,8 +77,6 @@ public record Program(String name, String remedy) {
   /** Thrown when a system's own program is not installed on this machine. */
   public static final class NotInstalledException extends EnvironmentException {
 
-    private static final long serialVersionUID = 1L;
-
     private final String program;
 
     NotInstalledException(String program, String problem, String remedy) {

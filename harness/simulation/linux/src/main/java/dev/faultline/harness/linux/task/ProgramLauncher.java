@@ -38,7 +38,6 @@ public final class ProgramLauncher {
 
   /** Thrown if the host does not allow programs to be traced deterministically. */
   public static final class TracingException extends IOException {
-    private static final long serialVersionUID = 1;
 
     TracingException(String message) {
       super(message);

@@ -3,8 +3,6 @@ package dev.faultline.harness.linux.trace;
 /** Thrown when a program passes an address that it has not mapped. The call fails with EFAULT. */
 public final class BadAddressException extends Exception {
 
-  private static final long serialVersionUID = 1;
-
   BadAddressException(long address) {
     super("invalid address 0x" + Long.toHexString(address), null, false, false);
   }
