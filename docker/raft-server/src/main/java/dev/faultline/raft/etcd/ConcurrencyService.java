@@ -50,22 +50,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A lock is lost when its lease expires. A client must therefore present the revision of its
  * lock key to the guarded resource as a fencing token, or it may act after losing the lock.
  */
-public final class ConcurrencyService {
+public record ConcurrencyService(
+    EtcdService etcd, NodeCalls calls, KvStateMachine store, NodePolicy policy) {
 
   /** The TTL of the lease that the server grants to a client that supplies none, as in etcd. */
   private static final long DEFAULT_LEASE_SECONDS = 60;
-
-  private final EtcdService etcd;
-  private final NodeCalls calls;
-  private final KvStateMachine store;
-  private final NodePolicy policy;
-
-  ConcurrencyService(EtcdService etcd, NodeCalls calls, KvStateMachine store, NodePolicy policy) {
-    this.etcd = etcd;
-    this.calls = calls;
-    this.store = store;
-    this.policy = policy;
-  }
 
   /**
    * Acquires a lock. The future completes once the lock is held, and should be cancelled if the

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * arrive; see {@code linux/fuse.h}. Without the privilege to mount, {@code fusermount3} performs
  * the mount and passes back the descriptor.
  */
-final class FuseMount {
+record FuseMount(int deviceFd) {
 
   /** The source name that identifies Faultline's mounts in the mount table. */
   static final String SOURCE = "faultline";
@@ -94,12 +94,6 @@ final class FuseMount {
     String strerror(int error);
 
     NativeLong recvmsg(int descriptor, Pointer message, int flags) throws LastErrorException;
-  }
-
-  private final int deviceFd;
-
-  private FuseMount(int deviceFd) {
-    this.deviceFd = deviceFd;
   }
 
   /**

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
 
 /** Removes the data that a crashed run left in an existing cluster. */
-public final class KeySweeper implements Sweeper {
+public record KeySweeper(SystemLoader systemLoader) implements Sweeper {
 
   private static final String LEDGER_ENTRY_KIND = "keys";
 
@@ -34,8 +34,6 @@ public final class KeySweeper implements Sweeper {
 
   /** Only a prefix of this form is swept, so a damaged ledger cannot widen the deletion. */
   private static final Pattern RUN_PREFIX = Pattern.compile("faultline/\\d+-[\\w.-]+/");
-
-  private final SystemLoader systemLoader;
 
   /**
    * What is needed to load a system again.
@@ -50,10 +48,6 @@ public final class KeySweeper implements Sweeper {
 
     /** Applies {@code action} to the system. Its classes are available until the action returns. */
     <T> T withSystem(SystemSource source, Function<SystemDescription, T> action);
-  }
-
-  public KeySweeper(SystemLoader systemLoader) {
-    this.systemLoader = systemLoader;
   }
 
   /**

@@ -21,21 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>With a {@link ProcessMarker}, the tree also includes daemons that have detached from the root,
  * and it outlives the root.
  */
-public final class ProcessTree {
+public record ProcessTree(ProcessHandle root, @Nullable ProcessMarker marker) {
 
   private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  private final ProcessHandle root;
-  private final @Nullable ProcessMarker marker;
-
   ProcessTree(ProcessHandle root) {
     this(root, null);
-  }
-
-  ProcessTree(ProcessHandle root, @Nullable ProcessMarker marker) {
-    this.root = root;
-    this.marker = marker;
   }
 
   void pause() throws IOException {

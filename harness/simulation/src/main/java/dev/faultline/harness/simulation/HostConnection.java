@@ -13,23 +13,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client's way of calling a simulated host. Each call behaves like a separate connection. */
-final class HostConnection implements SimulatedConnection {
-
-  private final SimulatedHost host;
-  private final Consumer<Runnable> delivery;
-  private final Scheduler scheduler;
-
-  /**
-   * Creates a connection to {@code host}.
-   *
-   * @param delivery delivers requests and responses to the other end
-   */
-  HostConnection(SimulatedHost host, Consumer<Runnable> delivery, Scheduler scheduler) {
-    this.host = host;
-    this.delivery = delivery;
-    this.scheduler = scheduler;
-  }
+/**
+ * A client's way of calling a simulated host. Each call behaves like a separate connection.
+ *
+ * @param delivery delivers requests and responses to the other end
+ */
+record HostConnection(SimulatedHost host, Consumer<Runnable> delivery, Scheduler scheduler)
+    implements SimulatedConnection {
 
   @Override
   public <A> CompletionStage<A> call(

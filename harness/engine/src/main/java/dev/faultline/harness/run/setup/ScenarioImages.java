@@ -18,17 +18,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Provides a scenario's images from the user's cache, archives and container engine. */
-public final class ScenarioImages implements ImageResolver {
+public record ScenarioImages(PinnedImages pinned) implements ImageResolver {
   /**
    * Lists the images that a parent process keeps in the cache, one {@code NAME=DIGEST} per line.
    */
   private static final String INHERITED_VARIABLE = "FAULTLINE_PARENT_IMAGES";
-
-  private final PinnedImages pinned;
-
-  public ScenarioImages(PinnedImages pinned) {
-    this.pinned = pinned;
-  }
 
   /** Returns a resolver that agrees with those of all scenarios from the same {@code --system}. */
   public static ImageResolver of(Scenario scenario) {

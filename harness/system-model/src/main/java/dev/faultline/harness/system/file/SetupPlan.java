@@ -9,16 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Starts all nodes at once, and then runs the setup steps of one program. */
-public final class SetupPlan implements StartPlan {
-  private final String location;
-  private final List<SetupStepDefinition> steps;
-  private final SystemDriver driver;
-
-  SetupPlan(String location, List<SetupStepDefinition> steps, SystemDriver driver) {
-    this.location = location;
-    this.steps = steps;
-    this.driver = driver;
-  }
+public record SetupPlan(String location, List<SetupStepDefinition> steps, SystemDriver driver)
+    implements StartPlan {
 
   @Override
   public List<StartStage> stages(List<String> nodes) {

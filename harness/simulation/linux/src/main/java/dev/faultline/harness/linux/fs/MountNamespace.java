@@ -38,16 +38,10 @@ import java.util.Map;
  * to the host and disappear with the node's last process. See mount_namespaces(7), open_tree(2),
  * mount_setattr(2) and move_mount(2). Requires Linux 5.12.
  */
-final class MountNamespace {
+record MountNamespace(InjectedCalls calls) {
 
   /** A bind mount that is not attached yet. */
   private record DetachedMount(long fd, Path target) {}
-
-  private final InjectedCalls calls;
-
-  private MountNamespace(InjectedCalls calls) {
-    this.calls = calls;
-  }
 
   /**
    * Moves a process into a new mount namespace. It must have CAP_SYS_ADMIN in its user namespace.

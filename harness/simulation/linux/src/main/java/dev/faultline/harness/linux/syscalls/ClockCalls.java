@@ -27,20 +27,17 @@ import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Handles the system calls that read clocks or sleep, and sched_yield(2). */
-final class ClockCalls implements SyscallHandler {
+/**
+ * Handles the system calls that read clocks or sleep, and sched_yield(2).
+ *
+ * @param now supplies the simulation time
+ */
+record ClockCalls(LongSupplier now) implements SyscallHandler {
 
   private static final int LAST_CLOCK = CLOCK_TAI;
 
   /** Relative sleeps up to this length count as polling, and may be extended. */
   private static final long POLLING_SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-
-  private final LongSupplier now;
-
-  /** Creates the handler. {@code now} supplies the simulation time. */
-  ClockCalls(LongSupplier now) {
-    this.now = now;
-  }
 
   void registerIn(SyscallTable table) {
     table.register(

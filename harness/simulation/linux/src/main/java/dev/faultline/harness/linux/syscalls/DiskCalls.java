@@ -50,16 +50,10 @@ import java.util.Set;
  * EIO. Only an msync(2) that covers no tracked mapping is left to the kernel, which may then sync
  * the host's disk. Each write is reported to the {@link CrashModel} before the kernel performs it.
  */
-final class DiskCalls implements SyscallHandler {
+record DiskCalls(Scheduler scheduler) implements SyscallHandler {
 
   private static final Set<SystemCall> SYNCS =
       EnumSet.of(FSYNC, FDATASYNC, SYNC_FILE_RANGE, SYNCFS, SYNC, MSYNC);
-
-  private final Scheduler scheduler;
-
-  DiskCalls(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
 
   void registerIn(SyscallTable table) {
     table.register(this, SYNCS.toArray(SystemCall[]::new));

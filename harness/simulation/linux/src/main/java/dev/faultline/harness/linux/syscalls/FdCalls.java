@@ -53,15 +53,7 @@ import dev.faultline.harness.simulation.kernel.PipeEnd;
  * Handles the generic calls on emulated file descriptors: read, write, close, dup, fcntl, ioctl,
  * lseek and the stat family.
  */
-final class FdCalls implements SyscallHandler {
-
-  private final ReadWriteCalls transfers;
-  private final LoopbackNetwork network;
-
-  FdCalls(ReadWriteCalls transfers, LoopbackNetwork network) {
-    this.network = network;
-    this.transfers = transfers;
-  }
+record FdCalls(ReadWriteCalls transfers, LoopbackNetwork network) implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {

@@ -39,19 +39,14 @@ import java.util.stream.Stream;
 /**
  * Implements getdents64(2) with entries sorted by name, because the file system's own order differs
  * between runs. A directory's file offset is the number of entries returned so far.
+ *
+ * @param now supplies the simulation time
  */
-final class GetdentsCalls implements SyscallHandler {
+record GetdentsCalls(LongSupplier now) implements SyscallHandler {
 
   private static final int CHUNK_BYTES = 1 << 14;
 
   private static final Path PROC = Path.of("/proc");
-
-  private final LongSupplier now;
-
-  /** Creates the handler. {@code now} supplies the simulation time. */
-  GetdentsCalls(LongSupplier now) {
-    this.now = now;
-  }
 
   @Override
   public long handle(Call call) throws BadAddressException {

@@ -11,13 +11,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
 
 /** Handles inotify_init(2), inotify_add_watch(2) and inotify_rm_watch(2). See {@link Inotify}. */
-final class InotifyCalls implements SyscallHandler {
-
-  private final Scheduler scheduler;
-
-  InotifyCalls(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
+record InotifyCalls(Scheduler scheduler) implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {

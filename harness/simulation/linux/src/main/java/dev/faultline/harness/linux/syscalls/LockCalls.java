@@ -23,15 +23,9 @@ import java.time.Duration;
  * blocking request is therefore retried as a non-blocking one every virtual millisecond. F_SETLK
  * and F_OFD_SETLK are each one less than their blocking command.
  */
-final class LockCalls implements SyscallHandler {
+record LockCalls(Scheduler scheduler) implements SyscallHandler {
 
   private static final long RETRY_NANOS = Duration.ofMillis(1).toNanos();
-
-  private final Scheduler scheduler;
-
-  LockCalls(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
 
   @Override
   public long handle(Call call) throws BadAddressException {

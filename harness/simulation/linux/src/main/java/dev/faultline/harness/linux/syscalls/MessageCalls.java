@@ -28,15 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Handles the send(2) and recv(2) families of calls on all kinds of sockets. */
-final class MessageCalls implements SyscallHandler {
-
-  private final ReadWriteCalls transfers;
-  private final UnixMessages unixMessages;
-
-  MessageCalls(ReadWriteCalls transfers, UnixMessages unixMessages) {
-    this.transfers = transfers;
-    this.unixMessages = unixMessages;
-  }
+record MessageCalls(ReadWriteCalls transfers, UnixMessages unixMessages) implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {

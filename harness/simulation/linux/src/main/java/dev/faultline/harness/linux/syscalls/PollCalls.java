@@ -37,8 +37,10 @@ import java.util.function.LongSupplier;
  *
  * <p>Some calls of Go programs never get here: {@code go_epoll} in {@code page.s} returns 0 for an
  * epoll_pwait(2) with a zero timeout on an instance that has no ready events.
+ *
+ * @param now supplies the simulation time
  */
-final class PollCalls implements SyscallHandler {
+record PollCalls(LongSupplier now) implements SyscallHandler {
 
   /**
    * Added to the timeout of epoll_wait(2) and epoll_pwait(2). Programs round their timeout down to
@@ -53,13 +55,6 @@ final class PollCalls implements SyscallHandler {
   private static final int[] FD_SET_EVENTS = {
     POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI
   };
-
-  private final LongSupplier now;
-
-  /** Creates the handler. {@code now} supplies the simulation time. */
-  PollCalls(LongSupplier now) {
-    this.now = now;
-  }
 
   @Override
   public long handle(Call call) throws BadAddressException {

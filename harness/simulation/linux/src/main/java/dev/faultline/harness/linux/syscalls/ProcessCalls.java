@@ -33,13 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Handles the calls for process creation, ids, groups and sessions, and for sending and awaiting
  * signals.
  */
-final class ProcessCalls implements SyscallHandler {
-
-  private final ProcessLifecycle lifecycle;
-
-  ProcessCalls(ProcessLifecycle lifecycle) {
-    this.lifecycle = lifecycle;
-  }
+record ProcessCalls(ProcessLifecycle lifecycle) implements SyscallHandler {
 
   void registerIn(SyscallTable table) {
     // An untraced child would be neither scheduled nor killed with its node.

@@ -44,17 +44,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Handles the System V semaphore calls. Permissions are not checked. See sysvipc(7). */
-final class SemaphoreCalls implements SyscallHandler {
+/**
+ * Handles the System V semaphore calls. Permissions are not checked. See sysvipc(7).
+ *
+ * @param now supplies the simulation time
+ */
+record SemaphoreCalls(LongSupplier now) implements SyscallHandler {
 
   private static final int PERMISSION_MASK = 0777;
-
-  private final LongSupplier now;
-
-  /** Creates the handler. {@code now} supplies the simulation time. */
-  SemaphoreCalls(LongSupplier now) {
-    this.now = now;
-  }
 
   void registerIn(SyscallTable table) {
     table.register(this, SEMGET, SEMOP, SEMTIMEDOP, SEMCTL);

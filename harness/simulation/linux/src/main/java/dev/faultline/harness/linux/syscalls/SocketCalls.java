@@ -35,13 +35,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /** Handles the calls that create, bind, connect and shut down TCP, UDP and netlink sockets. */
-final class SocketCalls implements SyscallHandler {
-
-  private final LoopbackNetwork network;
-
-  SocketCalls(LoopbackNetwork network) {
-    this.network = network;
-  }
+record SocketCalls(LoopbackNetwork network) implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {

@@ -22,16 +22,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Handles sendfile(2), splice(2), tee(2) and vmsplice(2), which copy data between descriptors. */
-final class SpliceCalls implements SyscallHandler {
+record SpliceCalls(ReadWriteCalls transfers) implements SyscallHandler {
 
   /** The most bytes that one call transfers to or from a real file, through scratch memory. */
   private static final int MAX_TRANSFER_BYTES = 1 << 14;
-
-  private final ReadWriteCalls transfers;
-
-  SpliceCalls(ReadWriteCalls transfers) {
-    this.transfers = transfers;
-  }
 
   /**
    * The source or destination of a transfer. {@code emulated} is null for a real file, and {@code

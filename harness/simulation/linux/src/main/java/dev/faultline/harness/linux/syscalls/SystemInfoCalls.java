@@ -40,19 +40,11 @@ import java.util.function.LongSupplier;
  * Handles the calls that describe the machine and its limits, and getrandom(2). The results do not
  * depend on the host.
  */
-final class SystemInfoCalls implements SyscallHandler {
+record SystemInfoCalls(LongSupplier now, LoopbackNetwork network) implements SyscallHandler {
 
   private static final long MEMORY_BYTES = 4L << 30;
   private static final int MAX_RANDOM_BYTES = 1 << 20;
   private static final int RESIDENT_KIB = 50_000;
-
-  private final LongSupplier now;
-  private final LoopbackNetwork network;
-
-  SystemInfoCalls(LongSupplier now, LoopbackNetwork network) {
-    this.now = now;
-    this.network = network;
-  }
 
   void registerIn(SyscallTable table) {
     table.register(

@@ -51,24 +51,16 @@ import org.jspecify.annotations.Nullable;
  * Handles open(2) and openat(2) of {@code /dev/urandom} and of files that describe the machine or a
  * process, such as {@code /proc/stat}, and gives them deterministic contents. The kernel opens all
  * other files, unless {@link MachineFiles} hides them.
+ *
+ * @param now supplies the simulation time
  */
-final class SystemInfoFiles implements SyscallHandler {
+record SystemInfoFiles(LongSupplier now, LoopbackNetwork network, LoaderCache loaderCache)
+    implements SyscallHandler {
 
   /** The most bytes written to a memfd in one call. */
   private static final int CHUNK_BYTES = 1 << 14;
 
   private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
-
-  private final LongSupplier now;
-  private final LoopbackNetwork network;
-  private final LoaderCache loaderCache;
-
-  /** Creates the handler. {@code now} supplies the world time. */
-  SystemInfoFiles(LongSupplier now, LoopbackNetwork network, LoaderCache loaderCache) {
-    this.loaderCache = loaderCache;
-    this.now = now;
-    this.network = network;
-  }
 
   void registerIn(SyscallTable table) {
     table.register(this, OPEN, OPENAT);

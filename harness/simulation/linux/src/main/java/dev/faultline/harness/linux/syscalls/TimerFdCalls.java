@@ -16,13 +16,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
 
 /** Handles timerfd_create(2), timerfd_settime(2) and timerfd_gettime(2). */
-final class TimerFdCalls implements SyscallHandler {
-
-  private final Scheduler scheduler;
-
-  TimerFdCalls(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
+record TimerFdCalls(Scheduler scheduler) implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {

@@ -28,17 +28,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Sends and receives messages on Unix sockets, including descriptors passed with SCM_RIGHTS. */
-final class UnixMessages {
+record UnixMessages(ReadWriteCalls transfers, UnixSocketNames names) {
 
   private static final int MAX_MESSAGE_BYTES = 1 << 18;
-
-  private final ReadWriteCalls transfers;
-  private final UnixSocketNames names;
-
-  UnixMessages(ReadWriteCalls transfers, UnixSocketNames names) {
-    this.transfers = transfers;
-    this.names = names;
-  }
 
   long send(
       Call call,

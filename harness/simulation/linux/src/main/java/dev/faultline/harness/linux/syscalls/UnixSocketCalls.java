@@ -25,13 +25,7 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the calls that create, bind, connect and shut down Unix domain sockets. See unix(7). */
-final class UnixSocketCalls implements SyscallHandler {
-
-  private final UnixSocketNames names;
-
-  UnixSocketCalls(UnixSocketNames names) {
-    this.names = names;
-  }
+record UnixSocketCalls(UnixSocketNames names) implements SyscallHandler {
 
   private static UnixSocket.@Nullable Kind kindOf(long type) {
     return switch ((int) type & SOCK_TYPE_MASK) {

@@ -34,7 +34,7 @@ import java.util.List;
  * <p>An image may have no shell, and a shell changes the environment. For a container, the tracer
  * therefore injects the last step too.
  */
-public final class ProgramLauncher {
+public record ProgramLauncher(CLibrary libc) {
 
   /** Thrown if the host does not allow programs to be traced deterministically. */
   public static final class TracingException extends IOException {
@@ -58,12 +58,6 @@ public final class ProgramLauncher {
           + FdTable.FIRST_EMULATED
           + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
           + " kill -s USR1 $$ && exec \"$@\" </dev/null";
-
-  private final CLibrary libc;
-
-  public ProgramLauncher(CLibrary libc) {
-    this.libc = libc;
-  }
 
   /**
    * Starts a program and stops it before its first instruction.

@@ -30,18 +30,10 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the timers that expire with a signal: alarm(2), setitimer(2) and timer_create(2). */
-public final class SignalTimers implements SyscallHandler {
+public record SignalTimers(Scheduler scheduler, Signals signals) implements SyscallHandler {
 
   /** The key of the ITIMER_REAL timer among a process's timers. */
   private static final int REAL_TIMER_ID = -1;
-
-  private final Scheduler scheduler;
-  private final Signals signals;
-
-  public SignalTimers(Scheduler scheduler, Signals signals) {
-    this.scheduler = scheduler;
-    this.signals = signals;
-  }
 
   public void registerIn(SyscallTable table) {
     table.register(

@@ -19,15 +19,7 @@ import java.util.stream.Stream;
  * Emulates job control: SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU and SIGCONT. A signal that stops a
  * process is kept from the kernel, which would report the stop to the tracer instead of the parent.
  */
-final class StopSignals {
-
-  private final SimulatedKernel kernel;
-  private final Signals signals;
-
-  StopSignals(SimulatedKernel kernel, Signals signals) {
-    this.kernel = kernel;
-    this.signals = signals;
-  }
+record StopSignals(SimulatedKernel kernel, Signals signals) {
 
   /**
    * Stops or continues a process if the signal has that effect.
