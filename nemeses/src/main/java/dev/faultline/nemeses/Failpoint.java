@@ -149,11 +149,6 @@ public record Failpoint(
     return new Failpoint(action, timing, other, otherCall, isOptional, state, check);
   }
 
-  /** Returns a copy with another check. */
-  public Failpoint with(CrashCheck other) {
-    return new Failpoint(action, timing, site, call, isOptional, state, Optional.of(other));
-  }
-
   /** Describes the place, such as {@code after call 2 of fsync:db:defrag}. */
   public String describeCall() {
     return timing.label()

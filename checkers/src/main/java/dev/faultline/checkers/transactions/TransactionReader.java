@@ -60,14 +60,6 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     this.microOperationParser = new MicroOperations(transactions, window);
   }
 
-  static Transactions read(History history, Workload workload) {
-    return read(history, workload, InitialState.UNDECLARED);
-  }
-
-  static Transactions read(History history, Workload workload, InitialState initial) {
-    return read(history, workload, initial, ScanWindow.UNLIMITED);
-  }
-
   static Transactions read(
       History history, Workload workload, InitialState initial, ScanWindow window) {
     boolean isStatedEmpty =

@@ -239,7 +239,8 @@ record GoldenCase(Json.Obj json) {
               null,
               null));
     }
-    return TransactionReader.read(builder.build(), workload());
+    return TransactionReader.read(
+        builder.build(), workload(), InitialState.UNDECLARED, ScanWindow.UNLIMITED);
   }
 
   /** Elle's own tests leave invocations out; nothing is known of real time then. */

@@ -45,7 +45,12 @@ class TransactionReaderTest {
                   ScanWindow.NARROW,
                   new Observations())
               .orElseThrow();
-      Transactions inMemory = TransactionReader.read(HistoryReader.read(file(text)), workload);
+      Transactions inMemory =
+          TransactionReader.read(
+              HistoryReader.read(file(text)),
+              workload,
+              InitialState.UNDECLARED,
+              ScanWindow.UNLIMITED);
       assertThat(columns(streamed))
           .as("seed " + seed + "\n" + text)
           .isEqualTo(columns(inMemory))
@@ -149,7 +154,8 @@ class TransactionReaderTest {
             file, workload, InitialState.UNDECLARED, ScanWindow.NARROW, new Observations());
     return streamed.isPresent()
         ? streamed.get()
-        : TransactionReader.read(HistoryReader.read(file), workload);
+        : TransactionReader.read(
+            HistoryReader.read(file), workload, InitialState.UNDECLARED, ScanWindow.UNLIMITED);
   }
 
   private static String event(int process, String type, String value) {

@@ -76,7 +76,7 @@ class StoredRunsTest {
         report.summary(),
         report.results(),
         RunStatistics.of(report.history(), RunStatistics.expectedInterval(20, 400)),
-        ServerMetrics.none(),
+        new ServerMetrics(0, null, null, null, null, null, null, Map.of()),
         Map.of(),
         Map.of());
   }

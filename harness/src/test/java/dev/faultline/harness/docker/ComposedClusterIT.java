@@ -167,7 +167,9 @@ class ComposedClusterIT {
             directory.resolve("data"),
             logs,
             Optional.empty(),
-            false),
+            false,
+            /* clocksCanBeSet= */ true,
+            Optional.empty()),
         ledger,
         new SplittableRandom(),
         new ClusterEvents() {

@@ -57,7 +57,9 @@ class NodeContainerIT {
             directory.resolve("data"),
             directory.resolve("logs"),
             Optional.empty(),
-            false);
+            false,
+            /* clocksCanBeSet= */ true,
+            Optional.empty());
     Path log = directory.resolve("logs/node.log");
     try (RunLedger ledger = RunLedger.open(directory.resolve("ledgers"), "test-container");
         DockerInfrastructure infrastructure =

@@ -72,7 +72,9 @@ final class RealCluster implements AutoCloseable {
                 directory.resolve("data"),
                 logs,
                 Optional.empty(),
-                false),
+                false,
+                /* clocksCanBeSet= */ true,
+                Optional.empty()),
             ledger,
             new SplittableRandom(),
             new ClusterEvents() {

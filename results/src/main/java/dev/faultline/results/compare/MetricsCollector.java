@@ -89,7 +89,8 @@ public final class MetricsCollector {
         scaled(increases.get(FSYNCS), 1),
         scaled(increases.get(WAL_WRITE_BYTES), 1),
         scaled(increases.get(CPU_SECONDS), 1e9),
-        memory > 0 ? Math.round(memory) : null);
+        memory > 0 ? Math.round(memory) : null,
+        Map.of());
   }
 
   /**

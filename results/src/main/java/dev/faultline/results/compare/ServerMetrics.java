@@ -84,30 +84,6 @@ public record ServerMetrics(
     former = Collections.unmodifiableMap(all);
   }
 
-  ServerMetrics(
-      int scrapes,
-      @Nullable Long leaderChanges,
-      @Nullable Quantile walFsyncP99,
-      @Nullable Long fsyncs,
-      @Nullable Long writtenBytes,
-      @Nullable Long processorNanos,
-      @Nullable Long memoryBytes) {
-    this(
-        scrapes,
-        leaderChanges,
-        walFsyncP99,
-        fsyncs,
-        writtenBytes,
-        processorNanos,
-        memoryBytes,
-        Map.of());
-  }
-
-  /** Returns empty metrics, for a run in which none were collected. */
-  public static ServerMetrics none() {
-    return new ServerMetrics(0, null, null, null, null, null, null);
-  }
-
   /**
    * Aggregates the metrics of several nodes or runs. Counters are summed; the percentile and the
    * memory are the maximum.
@@ -126,7 +102,8 @@ public record ServerMetrics(
         combineNonNull(parts, ServerMetrics::fsyncs, Long::sum),
         combineNonNull(parts, ServerMetrics::writtenBytes, Long::sum),
         combineNonNull(parts, ServerMetrics::processorNanos, Long::sum),
-        combineNonNull(parts, ServerMetrics::memoryBytes, Math::max));
+        combineNonNull(parts, ServerMetrics::memoryBytes, Math::max),
+        Map.of());
   }
 
   private static @Nullable Long combineNonNull(

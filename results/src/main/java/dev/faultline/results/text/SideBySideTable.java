@@ -53,10 +53,6 @@ public final class SideBySideTable<T> {
     sections.getLast().rows().add(new Row(label, items.stream().map(cell).toList()));
   }
 
-  public List<String> headers() {
-    return headers;
-  }
-
   /** Returns the sections that have rows, with non-breaking spaces in cells made ordinary. */
   public List<Section> sections() {
     return sections.stream()

@@ -56,7 +56,7 @@ class ComparisonReportTest {
               1,
               Comparisons.valid(),
               Comparisons.statistics(1, 400),
-              ServerMetrics.none(),
+              Comparisons.NO_METRICS,
               settings));
     }
 
@@ -70,7 +70,7 @@ class ComparisonReportTest {
     String why = "no image named faultline/etcd:3.5, and the registry did not answer within 30 s";
     List<ComparedRun> runs = new ArrayList<>();
     for (int round = 1; round <= 2; round++) {
-      runs.add(judged("raft", round, Comparisons.statistics(round, 400), ServerMetrics.none()));
+      runs.add(judged("raft", round, Comparisons.statistics(round, 400), Comparisons.NO_METRICS));
       runs.add(new ComparedRun.NotStarted("etcd", round, why, Map.of()));
     }
 

@@ -27,7 +27,14 @@ public final class Comparisons {
 
   static final ServerMetrics QUIET =
       new ServerMetrics(
-          300, 6L, new Quantile(0.0033, 0.002, 0.004), 9_000L, 12_000_000L, 40 * SECOND, null);
+          300,
+          6L,
+          new Quantile(0.0033, 0.002, 0.004),
+          9_000L,
+          12_000_000L,
+          40 * SECOND,
+          null,
+          Map.of());
 
   static final ServerMetrics LOUD =
       new ServerMetrics(
@@ -37,7 +44,8 @@ public final class Comparisons {
           21_000L,
           31_000_000L,
           25 * SECOND,
-          48_000_000L);
+          48_000_000L,
+          Map.of());
 
   private Comparisons() {}
 
@@ -172,4 +180,8 @@ public final class Comparisons {
     latencies.record(90L * millis * MILLI + round, Duration.ofMillis(50));
     return new ConditionStatistics(seconds * SECOND, answered, answered, total, latencies);
   }
+
+  /** The metrics of a run in which none were collected. */
+  static final ServerMetrics NO_METRICS =
+      new ServerMetrics(0, null, null, null, null, null, null, Map.of());
 }

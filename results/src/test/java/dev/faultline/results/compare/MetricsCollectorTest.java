@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.faultline.results.compare.ServerMetrics.Quantile;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -21,11 +22,11 @@ class MetricsCollectorTest {
 
   @Test
   void aMetricThatNoNodeReportedIsUnknown() {
-    assertThat(collector.summarize()).isEqualTo(ServerMetrics.none());
+    assertThat(collector.summarize()).isEqualTo(Comparisons.NO_METRICS);
     told(1, "n1", "other_metric 1");
     told(2, "n1", "<html>\nprocess_cpu_seconds_total\nprocess_cpu_seconds_total one\n");
     assertThat(collector.summarize())
-        .isEqualTo(new ServerMetrics(2, null, null, null, null, null, null));
+        .isEqualTo(new ServerMetrics(2, null, null, null, null, null, null, Map.of()));
   }
 
   @Test
@@ -44,7 +45,7 @@ class MetricsCollectorTest {
     told(1, "n2", format.formatted("0.1", "5e+06", 0, 0, 1));
     told(9, "n2", format.formatted("1.1", "6e+06", 50, 2, 2));
     assertThat(collector.summarize())
-        .isEqualTo(new ServerMetrics(4, 3L, null, 7L, 150L, 3 * SECOND, 9_000_000L));
+        .isEqualTo(new ServerMetrics(4, 3L, null, 7L, 150L, 3 * SECOND, 9_000_000L, Map.of()));
   }
 
   /** Runs a counter that is restarted now and then, and counts along. */

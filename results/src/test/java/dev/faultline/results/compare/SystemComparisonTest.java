@@ -118,14 +118,14 @@ class SystemComparisonTest {
                     1,
                     List.of(Runs.result("stats", Verdict.unknown("no kill struck"), "vacuous")),
                     Comparisons.statistics(1, 400),
-                    ServerMetrics.none(),
+                    Comparisons.NO_METRICS,
                     Map.of()),
                 Comparisons.judged(
                     "raft",
                     2,
                     Comparisons.valid(),
                     Comparisons.statistics(2, 400),
-                    ServerMetrics.none(),
+                    Comparisons.NO_METRICS,
                     Map.of())),
             SlowdownLimits.NONE);
 
@@ -152,7 +152,7 @@ class SystemComparisonTest {
                     1,
                     Comparisons.valid(),
                     Comparisons.statistics(1, 400),
-                    ServerMetrics.none(),
+                    Comparisons.NO_METRICS,
                     Map.of()),
                 notStarted("etcd", 1)),
             SlowdownLimits.parse("2", List.of("write")));
@@ -283,7 +283,7 @@ class SystemComparisonTest {
         SystemComparison.of(
             List.of(
                 Comparisons.judged(
-                    "raft", 1, Comparisons.valid(), none, ServerMetrics.none(), Map.of())),
+                    "raft", 1, Comparisons.valid(), none, Comparisons.NO_METRICS, Map.of())),
             SlowdownLimits.NONE);
 
     SystemStatistics raft = comparison.systems().getFirst();

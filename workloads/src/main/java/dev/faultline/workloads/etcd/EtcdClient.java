@@ -54,10 +54,6 @@ public final class EtcdClient implements Client {
     this.watches = new OpenWatches(etcd);
   }
 
-  public EtcdTransport etcd() {
-    return etcd;
-  }
-
   public static Set<Class<? extends Operation>> supports() {
     return new LinkedHashSet<>(
         List.of(

@@ -75,10 +75,6 @@ final class Precedence {
     return node >> shift < history.transactionCount ? node >> shift : NONE;
   }
 
-  int nodeCount() {
-    return nodeCount;
-  }
-
   /** Adds a node that belongs to no transaction, and returns it. */
   int addJunction() {
     return nodeCount++;

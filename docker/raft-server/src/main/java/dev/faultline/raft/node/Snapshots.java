@@ -262,9 +262,6 @@ public final class Snapshots {
     byte PART = 120;
     byte WANTED = 121;
 
-    /** Returns the ID of the transfer to which this message belongs. */
-    long transfer();
-
     /**
      * One part of a snapshot. Part 0 is the protocol's metadata, and the others are blocks of the
      * contents.

@@ -48,62 +48,15 @@ public record ProtocolConfig(
         electionTimeout,
         MAX_BATCH_BYTES,
         MAX_INFLIGHT,
-        REQUEST_TIMEOUT_WITHOUT_ELECTIONS.plus(electionTimeout).plus(electionTimeout),
+        requestTimeoutFor(electionTimeout),
         false,
         true,
         MAX_STEP_ENTRIES,
         MAX_HELD_BYTES);
   }
 
-  public ProtocolConfig withReplicationLimits(int batchBytes, int inflight) {
-    return new ProtocolConfig(
-        heartbeat,
-        electionTimeout,
-        batchBytes,
-        inflight,
-        requestTimeout,
-        heartbeatsHaveEntries,
-        strictReconfigCheck,
-        maxStepEntries,
-        maxHeldBytes);
-  }
-
-  public ProtocolConfig withRequestTimeout(Duration timeout) {
-    return new ProtocolConfig(
-        heartbeat,
-        electionTimeout,
-        maxBatchBytes,
-        maxInflight,
-        timeout,
-        heartbeatsHaveEntries,
-        strictReconfigCheck,
-        maxStepEntries,
-        maxHeldBytes);
-  }
-
-  public ProtocolConfig withRaftOptions(boolean entriesInHeartbeats, boolean strictReconfig) {
-    return new ProtocolConfig(
-        heartbeat,
-        electionTimeout,
-        maxBatchBytes,
-        maxInflight,
-        requestTimeout,
-        entriesInHeartbeats,
-        strictReconfig,
-        maxStepEntries,
-        maxHeldBytes);
-  }
-
-  public ProtocolConfig withLimits(int stepEntries, int heldBytes) {
-    return new ProtocolConfig(
-        heartbeat,
-        electionTimeout,
-        maxBatchBytes,
-        maxInflight,
-        requestTimeout,
-        heartbeatsHaveEntries,
-        strictReconfigCheck,
-        stepEntries,
-        heldBytes);
+  /** Returns the default request timeout, which leaves time for two elections. */
+  public static Duration requestTimeoutFor(Duration electionTimeout) {
+    return REQUEST_TIMEOUT_WITHOUT_ELECTIONS.plus(electionTimeout.multipliedBy(2));
   }
 }

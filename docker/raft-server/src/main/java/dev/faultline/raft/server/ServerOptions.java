@@ -46,6 +46,7 @@ final class ServerOptions {
     var laterMembers = parseOrNull(ServerOption.LATER_MEMBERS, ServerOptions::addresses);
     var clients = parseOrNull(ServerOption.CLIENT_ADDRESSES, ServerOptions::addresses);
     ServerProtocol protocol = parseRequired(ServerOption.PROTOCOL, ServerProtocol::fromName);
+    Duration electionTimeout = parseRequired(ServerOption.ELECTION_TIMEOUT, ServerOptions::millis);
     return new ServerConfig(
             self,
             parseRequired(ServerOption.DATA_DIR, Path::of),
@@ -61,18 +62,16 @@ final class ServerOptions {
             parseRequired(ServerOption.CLUSTER_TOKEN, Function.identity()),
             TlsOptions.of(this),
             protocol,
-            ProtocolConfig.of(
-                    parseRequired(ServerOption.HEARTBEAT_INTERVAL, ServerOptions::millis),
-                    parseRequired(ServerOption.ELECTION_TIMEOUT, ServerOptions::millis))
-                .withReplicationLimits(
-                    parseRequired(ServerOption.MAX_BATCH_BYTES, ServerOptions::number),
-                    parseRequired(ServerOption.MAX_INFLIGHT, ServerOptions::number))
-                .withRaftOptions(
-                    isEnabled(ServerOption.ENTRIES_IN_HEARTBEATS),
-                    parseRequired(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::parseBoolean))
-                .withLimits(
-                    parseRequired(ServerOption.MAX_STEP_ENTRIES, ServerOptions::number),
-                    Math.min(ProtocolConfig.MAX_HELD_BYTES, size(ServerOption.MAX_HELD_BYTES))),
+            new ProtocolConfig(
+                parseRequired(ServerOption.HEARTBEAT_INTERVAL, ServerOptions::millis),
+                electionTimeout,
+                parseRequired(ServerOption.MAX_BATCH_BYTES, ServerOptions::number),
+                parseRequired(ServerOption.MAX_INFLIGHT, ServerOptions::number),
+                ProtocolConfig.requestTimeoutFor(electionTimeout),
+                isEnabled(ServerOption.ENTRIES_IN_HEARTBEATS),
+                parseRequired(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::parseBoolean),
+                parseRequired(ServerOption.MAX_STEP_ENTRIES, ServerOptions::number),
+                Math.min(ProtocolConfig.MAX_HELD_BYTES, size(ServerOption.MAX_HELD_BYTES))),
             new SnapshotConfig(
                     parseRequired(ServerOption.SNAPSHOT_COUNT, ServerOptions::number),
                     parseRequired(ServerOption.SNAPSHOT_CATCHUP_ENTRIES, ServerOptions::number),

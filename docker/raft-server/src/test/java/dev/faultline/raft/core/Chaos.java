@@ -2,6 +2,7 @@ package dev.faultline.raft.core;
 
 import dev.faultline.raft.consensus.NodePolicy;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,7 +43,8 @@ public final class Chaos {
   public Chaos(long seed, Supplier<NodePolicy> policy) {
     random = new SplittableRandom(seed);
     ProtocolConfig config =
-        LocalGroup.CONFIG.withReplicationLimits(pick(1, 20, 1 << 16), pick(1, 2, 16));
+        ProtocolConfigs.withReplicationLimits(
+            LocalGroup.CONFIG, pick(1, 20, 1 << 16), pick(1, 2, 16));
     group =
         LocalGroup.of(pick(3, 3, 5)).seed(random.nextLong()).config(config).policy(policy).start();
     ambushes = random.nextBoolean();

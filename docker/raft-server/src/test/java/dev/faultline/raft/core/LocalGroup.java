@@ -5,6 +5,7 @@ import dev.faultline.raft.consensus.Entry;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,9 +42,10 @@ public final class LocalGroup {
 
   /** Heartbeats every 10 ms, elections after 100 ms. */
   public static final ProtocolConfig CONFIG =
-      ProtocolConfig.of(Duration.ofMillis(10), Duration.ofMillis(100))
-          .withReplicationLimits(1 << 16, 16)
-          .withRequestTimeout(Duration.ofMillis(700));
+      ProtocolConfigs.withRequestTimeout(
+          ProtocolConfigs.withReplicationLimits(
+              ProtocolConfig.of(Duration.ofMillis(10), Duration.ofMillis(100)), 1 << 16, 16),
+          Duration.ofMillis(700));
 
   private record Planned(long atNanos, long order, Runnable action) {}
 

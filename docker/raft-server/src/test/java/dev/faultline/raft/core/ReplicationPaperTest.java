@@ -25,6 +25,7 @@ import dev.faultline.raft.core.RaftMessage.AppendRequest;
 import dev.faultline.raft.core.RaftMessage.AppendResponse;
 import dev.faultline.raft.core.RaftProtocol.HardState;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -239,7 +240,7 @@ class ReplicationPaperTest {
   @Test
   void aRefusalHalvesWhatALeaderSendsAhead() {
     // Requests that overtake each other are refused; as many again would be so again, for ever.
-    ProtocolConfig config = Solo.CONFIG.withReplicationLimits(1, 200);
+    ProtocolConfig config = ProtocolConfigs.withReplicationLimits(Solo.CONFIG, 1, 200);
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     for (int i = 0; i < 300; i++) {
       solo.propose("x");
@@ -268,8 +269,8 @@ class ReplicationPaperTest {
   @Test
   void aBatchHasAsManyEntriesAsFit() {
     ProtocolConfig config =
-        Solo.CONFIG.withReplicationLimits(
-            140, 16); // Two entries of 4 bytes, with what they take besides.
+        ProtocolConfigs.withReplicationLimits(
+            Solo.CONFIG, 140, 16); // Two entries of 4 bytes, with what they take besides.
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     Input[] proposals =
         IntStream.rangeClosed(1, 4)
@@ -286,7 +287,7 @@ class ReplicationPaperTest {
 
   @Test
   void aHeartbeatMayRepeatWhatWasNotAcknowledged() {
-    ProtocolConfig config = Solo.CONFIG.withRaftOptions(true, true);
+    ProtocolConfig config = ProtocolConfigs.withRaftOptions(Solo.CONFIG, true, true);
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     solo.propose("x");
     solo.propose("y");

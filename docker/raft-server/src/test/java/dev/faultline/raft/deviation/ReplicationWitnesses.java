@@ -13,6 +13,7 @@ import dev.faultline.raft.core.RaftMessage.AppendRequest;
 import dev.faultline.raft.core.RaftMessage.AppendResponse;
 import dev.faultline.raft.core.RaftMessage.VoteResponse;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ final class ReplicationWitnesses {
 
   /** A request carries one entry. */
   private static final ProtocolConfig ENTRY_BY_ENTRY =
-      LocalGroup.CONFIG.withReplicationLimits(1, LocalGroup.CONFIG.maxInflight());
+      ProtocolConfigs.withReplicationLimits(LocalGroup.CONFIG, 1, LocalGroup.CONFIG.maxInflight());
 
   static final List<Witness> ALL =
       List.of(

@@ -9,6 +9,7 @@ import dev.faultline.raft.core.RaftProtocol;
 import dev.faultline.raft.metrics.Metrics;
 import dev.faultline.raft.node.NodeConfig.SnapshotConfig;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import dev.faultline.raft.transport.TestLink;
 import dev.faultline.raft.transport.TransportConfig;
 import dev.faultline.raft.transport.TransportConfig.ClusterIds;
@@ -31,8 +32,9 @@ final class NodeGroup implements AutoCloseable {
 
   private static final Protocol QUICK =
       new RaftProtocol(
-          ProtocolConfig.of(Duration.ofMillis(40), Duration.ofMillis(300))
-              .withRequestTimeout(Duration.ofSeconds(7)),
+          ProtocolConfigs.withRequestTimeout(
+              ProtocolConfig.of(Duration.ofMillis(40), Duration.ofMillis(300)),
+              Duration.ofSeconds(7)),
           NodePolicy.SOUND);
 
   private record Pair(NodeId from, NodeId to) {}

@@ -10,6 +10,7 @@ import dev.faultline.raft.deviation.RaftDeviation;
 import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.node.NodeConfig.SnapshotConfig;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import dev.faultline.raft.server.StartException.ConfigException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -98,10 +99,14 @@ class ArgumentsTest {
                 "t",
                 TlsOptions.NONE,
                 ServerProtocol.RAFT,
-                ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200))
-                    .withReplicationLimits(8, 9)
-                    .withRaftOptions(true, false)
-                    .withLimits(13, 14),
+                ProtocolConfigs.withLimits(
+                    ProtocolConfigs.withRaftOptions(
+                        ProtocolConfigs.withReplicationLimits(
+                            ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200)), 8, 9),
+                        true,
+                        false),
+                    13,
+                    14),
                 new SnapshotConfig(10, 11, 12, 14),
                 AutoCompaction.retainingRevisions(12),
                 Duration.ofMillis(7),

@@ -11,6 +11,7 @@ import dev.faultline.raft.multipaxos.PaxosPolicy;
 import dev.faultline.raft.multipaxos.PaxosProtocol;
 import dev.faultline.raft.node.NodeConfig.SnapshotConfig;
 import dev.faultline.raft.requests.ProtocolConfig;
+import dev.faultline.raft.requests.ProtocolConfigs;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import java.time.Duration;
@@ -36,8 +37,8 @@ class SlowFollowerTest {
   @Test
   void catchesUpWhereEachEntryTravelsAlone() {
     var config =
-        ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200))
-            .withReplicationLimits(1, 256);
+        ProtocolConfigs.withReplicationLimits(
+            ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200)), 1, 256);
     var cluster = new SteppedCluster(5, 1, raft(config), new SnapshotConfig(20, 5, 300));
     SteppedServer follower = cutOffFor(cluster, 600);
     cluster.cutOff(follower.id(), false);

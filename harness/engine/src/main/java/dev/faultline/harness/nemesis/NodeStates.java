@@ -2,7 +2,6 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.NodeCondition;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -112,10 +111,6 @@ final class NodeStates {
     if (upgraded.contains(node)) {
       refusedRollback.remove(node);
     }
-  }
-
-  Set<String> damagedNodes() {
-    return Collections.unmodifiableSet(damaged);
   }
 
   /** Records an exit that a query of the node has revealed. */

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
@@ -273,11 +272,6 @@ public final class RestartScheduler {
       awaitingIdle.add(idle);
     }
     return idle;
-  }
-
-  /** Returns a live view of the nodes whose data has been damaged. */
-  public Set<String> damagedNodes() {
-    return nodes.damagedNodes();
   }
 
   /** Calls {@code onDone} once {@code node} serves again, has exited, or has had enough time. */

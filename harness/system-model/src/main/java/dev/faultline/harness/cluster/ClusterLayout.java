@@ -83,31 +83,6 @@ public record ClusterLayout(
     };
   }
 
-  /** Creates the layout of a cluster whose nodes keep their version. */
-  public ClusterLayout(
-      SystemDescription system,
-      SystemOptions options,
-      List<String> nodes,
-      LinkBackend links,
-      long linkSeed,
-      Path dataDirectory,
-      Path logDirectory,
-      Optional<NodeCertificates> certificates,
-      boolean disksCanFail) {
-    this(
-        system,
-        options,
-        nodes,
-        links,
-        linkSeed,
-        dataDirectory,
-        logDirectory,
-        certificates,
-        disksCanFail,
-        /* clocksCanBeSet= */ true,
-        Optional.empty());
-  }
-
   /** Returns the layout of this cluster after its upgrade; empty if it has none. */
   public Optional<ClusterLayout> upgraded() {
     return upgrade.map(next ->

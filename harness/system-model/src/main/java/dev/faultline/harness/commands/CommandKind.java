@@ -31,11 +31,6 @@ public enum CommandKind {
     this.prefix = prefix;
   }
 
-  /** Returns the file name prefix of this kind, such as {@code parallel_driver_}. */
-  public String prefix() {
-    return prefix;
-  }
-
   /** Returns the kind for the file name {@code file}, or empty if it is not a test command. */
   public static Optional<CommandKind> of(String file) {
     return Arrays.stream(values())

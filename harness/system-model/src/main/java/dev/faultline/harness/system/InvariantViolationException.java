@@ -13,14 +13,6 @@ public final class InvariantViolationException extends RuntimeException {
   private final transient About about;
   private final transient List<NodeEvent> events;
 
-  /**
-   * Creates an exception from descriptions of the invariant and the violation, without structured
-   * details.
-   */
-  public InvariantViolationException(String invariant, String violation) {
-    this(SafetyInvariant.of(invariant), violation, About.NOTHING);
-  }
-
   /** Creates an exception with structured details but no supporting events. */
   public InvariantViolationException(SafetyInvariant invariant, String violation, About subject) {
     this(invariant, violation, subject, List.of());

@@ -49,7 +49,9 @@ class ThreadedClusterTest {
               Path.of("data"),
               Path.of("logs"),
               Optional.empty(),
-              false),
+              false,
+              /* clocksCanBeSet= */ true,
+              Optional.empty()),
           new DirectLinks(SystemAdapter.describe(new Replaceable()), Map.of()),
           new ClusterInfrastructure(
               Map.of("n1", ADDRESS, "n2", ADDRESS), Map.of(), SOON, this::takeAwayTheRest),

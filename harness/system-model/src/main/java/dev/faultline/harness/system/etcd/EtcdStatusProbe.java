@@ -8,7 +8,6 @@ import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
 /** Queries the status of etcd v3 API nodes with {@code Maintenance.Status}. */
 public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
@@ -28,19 +25,6 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   private final UnaryOperator<String> versionFormatter;
   private final Map<Long, String> nodeNamesByMemberId = new ConcurrentHashMap<>();
   private final EtcdAdminTransport transport;
-
-  /**
-   * Creates a probe that opens its own connections.
-   *
-   * @param versionFormatter converts the version that a node reports into the text shown to users
-   * @param tls the TLS context; null for plain TCP
-   */
-  public EtcdStatusProbe(
-      Map<String, InetSocketAddress> endpoints,
-      UnaryOperator<String> versionFormatter,
-      @Nullable SSLContext tls) {
-    this(new EtcdChannels(endpoints, tls), versionFormatter);
-  }
 
   /** Creates a probe that uses {@code transport}, and closes that transport when it is closed. */
   public EtcdStatusProbe(EtcdAdminTransport transport, UnaryOperator<String> versionFormatter) {

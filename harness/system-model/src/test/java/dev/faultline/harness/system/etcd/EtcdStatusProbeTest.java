@@ -101,7 +101,8 @@ class EtcdStatusProbeTest {
   }
 
   private EtcdStatusProbe probe() {
-    return new EtcdStatusProbe(Map.of("n1", endpoint()), version -> version, null);
+    return new EtcdStatusProbe(
+        new EtcdChannels(Map.of("n1", endpoint()), null), version -> version);
   }
 
   private InetSocketAddress endpoint() {

@@ -95,13 +95,6 @@ public final class LinuxProcess {
     return command;
   }
 
-  /**
-   * Returns the refusals that may explain the exit of this process's command, or else of its node.
-   */
-  public Refusals refusals() {
-    return command == null ? node.refusals() : command.refusals();
-  }
-
   boolean isFirstOfCommand() {
     return isFirstOfCommand;
   }

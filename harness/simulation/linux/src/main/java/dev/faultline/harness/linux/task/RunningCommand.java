@@ -80,10 +80,6 @@ public final class RunningCommand implements ContainerCommand {
     return output;
   }
 
-  Refusals refusals() {
-    return refusals;
-  }
-
   void reportUnsupported(String feature) {
     refusals.add(feature);
     notes.add("[simulation: the simulator does not provide " + feature + "]\n");
