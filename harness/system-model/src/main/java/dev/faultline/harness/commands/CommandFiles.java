@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,9 +94,9 @@ public final class CommandFiles {
     return TestCommand.requireExecutable(found);
   }
 
-private static List<Path> listSorted(Path folder) throws IOException {
-return MoreFiles.listFiles(folder).stream().sorted().toList();
-}
+  private static List<Path> listSorted(Path folder) throws IOException {
+    return MoreFiles.listFiles(folder).stream().sorted().toList();
+  }
 
   /** Returns the directory that contains a command, which is also its working directory. */
   public Path folder(TestCommand command) {

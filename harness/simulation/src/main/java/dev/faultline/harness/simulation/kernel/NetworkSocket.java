@@ -69,7 +69,8 @@ public abstract class NetworkSocket extends Descriptor {
     return toInetAddress(host.getAddress());
   }
 
-  private static InetAddress toInetAddress(byte[] address) {
+  /** Converts an address of 4 or 16 bytes. */
+  public static InetAddress toInetAddress(byte[] address) {
     try {
       return InetAddress.getByAddress(address);
     } catch (UnknownHostException e) {

@@ -2,6 +2,7 @@ package dev.faultline.harness.linux.fs;
 
 import static dev.faultline.harness.linux.abi.Stat.MAXSYMLINKS;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.image.RootedPaths;
 import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.IOException;
@@ -224,12 +225,7 @@ public final class FileSystemView {
     if (path.startsWith(scratch.host()) || path.startsWith(scratch.visible())) {
       return scratch.toHost(path);
     }
-    for (Path entry : passedThrough) {
-      if (path.startsWith(entry)) {
-        return path;
-      }
-    }
-    return inBackingDirectory(path);
+    return Iterables.any(passedThrough, path::startsWith) ? path : inBackingDirectory(path);
   }
 
   /** Like {@link #onHost}, but for an entry that is passed through, returns its mount point. */
@@ -260,12 +256,7 @@ public final class FileSystemView {
         return root;
       }
     }
-    for (Path root : directories.mounts().values()) {
-      if (host.startsWith(root)) {
-        return root;
-      }
-    }
-    return null;
+    return Iterables.find(directories.mounts().values(), host::startsWith, null);
   }
 
   /**

@@ -4,10 +4,10 @@ import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ public final class ProcNetTcp {
       return "00000000".repeat(isIpv6 ? 4 : 1) + ":0000";
     }
     byte[] structure = SocketAddresses.of(socketAddress, isIpv6);
-    ByteBuffer words = ByteBuffer.wrap(structure).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer words = Structs.of(structure);
     words.position(isIpv6 ? 2 * Integer.BYTES : Integer.BYTES);
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < (isIpv6 ? 4 : 1); i++) {

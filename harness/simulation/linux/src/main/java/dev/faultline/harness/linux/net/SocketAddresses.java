@@ -13,10 +13,9 @@ import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_SOCKADDR_STO
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -58,12 +57,8 @@ public final class SocketAddresses {
     }
     int at = isIpv4 ? SIN_ADDR : SIN6_ADDR;
     int port = Short.toUnsignedInt(ByteBuffer.wrap(data).getShort(SIZEOF_SA_FAMILY));
-    try {
-      return new InetSocketAddress(
-          InetAddress.getByAddress(Arrays.copyOfRange(data, at, at + (isIpv4 ? 4 : 16))), port);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException(e);
-    }
+    return new InetSocketAddress(
+        NetworkSocket.toInetAddress(Arrays.copyOfRange(data, at, at + (isIpv4 ? 4 : 16))), port);
   }
 
   /**

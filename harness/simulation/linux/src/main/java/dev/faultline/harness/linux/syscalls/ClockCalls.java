@@ -22,8 +22,6 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -149,8 +147,7 @@ record ClockCalls(LongSupplier now) implements SyscallHandler {
     if (address != 0) {
       call.write(
           address,
-          ByteBuffer.allocate(4 * Long.BYTES)
-              .order(ByteOrder.LITTLE_ENDIAN)
+          Structs.allocate(4 * Long.BYTES)
               .putLong(LinuxClock.cpuNanos(simulationNanos) / TICK_NANOS)
               .array());
     }
@@ -158,7 +155,7 @@ record ClockCalls(LongSupplier now) implements SyscallHandler {
   }
 
   private static byte[] littleEndian(long value) {
-    return ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array();
+    return Structs.allocate(Long.BYTES).putLong(value).array();
   }
 
   /** Implements clock_nanosleep(2) and nanosleep(2). */

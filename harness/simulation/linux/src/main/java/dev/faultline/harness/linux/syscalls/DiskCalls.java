@@ -17,7 +17,6 @@ import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.abi.SystemCall;
@@ -31,6 +30,7 @@ import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.task.WritebackErrors;
 import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.programs.SharedMapping;
@@ -261,7 +261,7 @@ record DiskCalls(Scheduler scheduler) implements SyscallHandler {
       default -> {
         byte[] data = write.buffers().gather(call, 0, length);
         long vector = call.scratch(SIZEOF_IOVEC + length);
-        ByteBuffer iovec = ByteBuffer.allocate(SIZEOF_IOVEC + length).order(LITTLE_ENDIAN);
+        ByteBuffer iovec = Structs.allocate(SIZEOF_IOVEC + length);
         call.write(vector, iovec.putLong(vector + SIZEOF_IOVEC).putLong(length).put(data).array());
         arguments[1] = vector;
         arguments[2] = 1;

@@ -25,7 +25,6 @@ import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -147,17 +146,13 @@ record ProcessCalls(ProcessLifecycle lifecycle) implements SyscallHandler {
    * Implements sigsuspend(2). The kernel runs the call once a signal outside the mask is pending.
    */
   private static long rtSigsuspend(LinuxThread thread) throws BadAddressException {
-    long mask = readSigset(thread, thread.argument(0));
+    long mask = Structs.readLong(thread, thread.argument(0));
     if ((Signals.pendingNotIgnored(thread) & ~mask) == 0) {
       return WAIT;
     }
     // It returns at once, and leaves the mask in place until the handler has run.
     long result = thread.inject(RT_SIGSUSPEND, thread.arguments());
     return result == -Errno.EINVAL ? result : -Errno.EINTR;
-  }
-
-  private static long readSigset(Call call, long address) throws BadAddressException {
-    return ByteBuffer.wrap(call.read(address, Long.BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
   }
 
   // Signals.
@@ -252,7 +247,7 @@ record ProcessCalls(ProcessLifecycle lifecycle) implements SyscallHandler {
 
   /** Implements sigtimedwait(2). */
   private static long rtSigtimedwait(LinuxThread thread) throws BadAddressException {
-    ByteBuffer info = Signals.dequeue(thread, readSigset(thread, thread.argument(0)));
+    ByteBuffer info = Signals.dequeue(thread, Structs.readLong(thread, thread.argument(0)));
     if (info != null) {
       if (thread.argument(1) != 0) {
         Structs.write(thread, thread.argument(1), info);

@@ -53,8 +53,6 @@ import dev.faultline.harness.simulation.kernel.IgnoredSocketOptions;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.kernel.UdpSocket;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -234,7 +232,8 @@ final class SocketOptions implements SyscallHandler {
         int length = isIpv4 ? 4 : 16;
         return data.length < length
             ? -Errno.EINVAL
-            : udpSocket.setMembership(joins, toInetAddress(Arrays.copyOf(data, length)), null);
+            : udpSocket.setMembership(
+                joins, NetworkSocket.toInetAddress(Arrays.copyOf(data, length)), null);
       }
     }
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
@@ -268,13 +267,5 @@ final class SocketOptions implements SyscallHandler {
     }
     socket.setOption(level, name, value.getInt());
     return 0;
-  }
-
-  private static InetAddress toInetAddress(byte[] address) {
-    try {
-      return InetAddress.getByAddress(address);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

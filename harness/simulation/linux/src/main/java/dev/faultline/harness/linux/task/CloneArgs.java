@@ -15,8 +15,8 @@ import static dev.faultline.harness.linux.abi.Sched.CLONE_VFORK;
 import static dev.faultline.harness.linux.abi.Sched.CLONE_VM;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * The decoded arguments of a fork(2), vfork(2), clone(2) or clone3(2) call.
@@ -41,9 +41,7 @@ public record CloneArgs(
           new CloneArgs(
               thread.argument(0), thread.argument(2), thread.argument(3), thread.argument(2));
       case CLONE3 -> {
-        ByteBuffer data =
-            ByteBuffer.wrap(thread.read(thread.argument(0), MEMBERS_READ * Long.BYTES))
-                .order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer data = Structs.of(thread.read(thread.argument(0), MEMBERS_READ * Long.BYTES));
         yield new CloneArgs(
             data.getLong(CLONE_ARGS_FLAGS),
             data.getLong(CLONE_ARGS_PARENT_TID),

@@ -46,8 +46,6 @@ import dev.faultline.harness.simulation.programs.ScratchPaths;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -195,17 +193,10 @@ public final class ExecSetup {
 
   private static void traceFdsBelow(Call thread, int fdLimit) {
     byte[] filter = SeccompFilter.forFdsBelow(fdLimit, thread.scratch(0));
-    try {
-      thread.write(thread.scratch(filter.length), filter);
-    } catch (BadAddressException e) {
-      throw new IllegalStateException(e);
-    }
+    long address = Structs.writeScratch(thread, filter);
     long error =
         thread.inject(
-            SystemCall.SECCOMP,
-            SECCOMP_SET_MODE_FILTER,
-            SECCOMP_FILTER_FLAG_TSYNC,
-            thread.scratch(filter.length));
+            SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, address);
     if (error != 0) {
       throw new IllegalStateException("cannot add a seccomp filter: errno " + -error);
     }
@@ -248,9 +239,7 @@ public final class ExecSetup {
   }
 
   private static long readLong(Tracee tracee, long address) throws BadAddressException {
-    return ByteBuffer.wrap(tracee.read(address, Long.BYTES))
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .getLong();
+    return Structs.of(tracee.read(address, Long.BYTES)).getLong();
   }
 
   private Vdso cachedVdso(Tracee tracee, long address) {
@@ -347,13 +336,9 @@ public final class ExecSetup {
         });
   }
 
-  private static ByteBuffer codeBuffer(int length) {
-    return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
   /** Assembles {@code movabs rax, function; jmp rax}. */
   private static byte[] assembleJump(int functionOffset) {
-    return codeBuffer(12)
+    return Structs.allocate(12)
         .putShort((short) 0xb848)
         .putLong(SharedPage.CODE_ADDRESS + functionOffset)
         .putShort((short) 0xe0ff)
@@ -362,7 +347,7 @@ public final class ExecSetup {
 
   /** Assembles {@code mov eax, number; syscall; ret}. */
   private static byte[] assembleSyscall(SystemCall call) {
-    return codeBuffer(8)
+    return Structs.allocate(8)
         .put((byte) 0xb8)
         .putInt(call.number())
         .putShort((short) 0x050f)
@@ -372,7 +357,7 @@ public final class ExecSetup {
 
   /** Assembles {@code mov rax, -ENOSYS; ret}. */
   private static byte[] assembleEnosysStub() {
-    return codeBuffer(8)
+    return Structs.allocate(8)
         .put((byte) 0x48)
         .putShort((short) 0xc0c7)
         .putInt(-Errno.ENOSYS)

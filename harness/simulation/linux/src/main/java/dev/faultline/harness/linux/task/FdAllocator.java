@@ -14,7 +14,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.OpenFile;
-import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -204,12 +204,7 @@ public final class FdAllocator {
 
   /** Opens {@code /dev/null} in the program. Returns the descriptor or a negated errno. */
   private static int openPlaceholder(Call call, boolean isCloseOnExec) {
-    long name = call.scratch(DEV_NULL.length);
-    try {
-      call.write(name, DEV_NULL);
-    } catch (BadAddressException e) {
-      throw new IllegalStateException("the program has unmapped the shared page", e);
-    }
+    long name = Structs.writeScratch(call, DEV_NULL);
     return (int) call.inject(OPENAT, AT_FDCWD, name, O_RDWR | (isCloseOnExec ? O_CLOEXEC : 0), 0);
   }
 }

@@ -30,10 +30,9 @@ import static dev.faultline.harness.linux.abi.Futex.FUTEX_WAKE_OP;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_MONOTONIC;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -131,9 +130,7 @@ final class Futexes implements SyscallHandler {
   }
 
   private static int readWord(Call call, long address) throws BadAddressException {
-    return ByteBuffer.wrap(call.read(address, Integer.BYTES))
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .getInt();
+    return Structs.readInt(call, address);
   }
 
   /**
@@ -279,9 +276,7 @@ final class Futexes implements SyscallHandler {
     if (op > FUTEX_OP_XOR) {
       return -Errno.ENOSYS;
     }
-    call.write(
-        call.argument(4),
-        ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(updated).array());
+    call.write(call.argument(4), Structs.allocate(Integer.BYTES).putInt(updated).array());
     boolean comparisonHolds =
         switch (encoded >>> 24 & 15) {
           case FUTEX_OP_CMP_EQ -> old == cmparg;

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.task;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.linux.fs.ContainerFileSystem;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
@@ -245,12 +246,8 @@ public final class LinuxNode implements DescriptorOwner {
 
   /** Returns the running process with this virtual pid, or null. */
   public @Nullable LinuxProcess process(int id) {
-    for (LinuxProcess each : processes) {
-      if (each.pid() == resolvePid(id) && !each.hasExited()) {
-        return each;
-      }
-    }
-    return null;
+    return Iterables.find(
+        processes, each -> each.pid() == resolvePid(id) && !each.hasExited(), null);
   }
 
   /** Returns the running thread with this virtual thread id, or null. */

@@ -40,6 +40,7 @@ import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.TrackedCalls;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -331,8 +332,7 @@ final class SeccompFilter {
 
   private static byte[] program(ByteBuffer code, long address) {
     code.flip();
-    return ByteBuffer.allocate(2 * Long.BYTES + code.limit())
-        .order(ByteOrder.LITTLE_ENDIAN)
+    return Structs.allocate(2 * Long.BYTES + code.limit())
         .putLong(code.limit() / SIZEOF_SOCK_FILTER)
         .putLong(address + 2 * Long.BYTES)
         .put(code)

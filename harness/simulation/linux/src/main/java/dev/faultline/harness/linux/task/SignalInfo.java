@@ -15,8 +15,8 @@ import static dev.faultline.harness.linux.abi.Signal.SI_UID;
 import static dev.faultline.harness.linux.abi.Signal.SI_USER;
 import static dev.faultline.harness.linux.abi.Signal.SI_VALUE;
 
+import dev.faultline.harness.linux.trace.Structs;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * The {@code siginfo_t} fields of a signal that the simulator sends. Without them, the kernel would
@@ -41,7 +41,7 @@ public record SignalInfo(int signal, int sender, int code, long value) {
    * info}.
    */
   public static SignalInfo withValue(int signal, int sender, byte[] info) {
-    long value = ByteBuffer.wrap(info).order(ByteOrder.LITTLE_ENDIAN).getLong(SI_VALUE);
+    long value = Structs.of(info).getLong(SI_VALUE);
     return new SignalInfo(signal, sender, SI_QUEUE, value);
   }
 

@@ -25,7 +25,6 @@ import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
@@ -220,8 +219,7 @@ public record SignalTimers(Scheduler scheduler, Signals signals) implements Sysc
     int signal = SIGALRM;
     LinuxThread thread = null;
     if (eventAddress != 0) {
-      ByteBuffer event =
-          ByteBuffer.wrap(call.read(eventAddress, SIZEOF_SIGEVENT)).order(ByteOrder.LITTLE_ENDIAN);
+      ByteBuffer event = Structs.of(call.read(eventAddress, SIZEOF_SIGEVENT));
       int notification = event.getInt(SIGEV_NOTIFY);
       signal = notification == SIGEV_NONE ? 0 : event.getInt(SIGEV_SIGNO);
       thread =

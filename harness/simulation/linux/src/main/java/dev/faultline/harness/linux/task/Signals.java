@@ -184,13 +184,7 @@ public final class Signals {
   public static long pending(LinuxThread thread) {
     long scratch = thread.scratch(Long.BYTES);
     thread.inject(SystemCall.RT_SIGPENDING, scratch, Long.BYTES);
-    try {
-      return ByteBuffer.wrap(thread.read(scratch, Long.BYTES))
-          .order(ByteOrder.LITTLE_ENDIAN)
-          .getLong();
-    } catch (BadAddressException e) {
-      throw new IllegalStateException(e);
-    }
+    return Structs.readScratch(thread, Long.BYTES).getLong();
   }
 
   /**
@@ -234,15 +228,14 @@ public final class Signals {
     if ((pending(thread) & set) == 0) {
       return null;
     }
-    ByteBuffer arguments = ByteBuffer.allocate(SIZEOF_SIGINFO + 3 * Long.BYTES);
-    arguments.order(ByteOrder.LITTLE_ENDIAN).putLong(SIZEOF_SIGINFO + 2 * Long.BYTES, set);
-    long scratch = thread.scratch(arguments.capacity());
-    thread.write(scratch, arguments.array());
+    ByteBuffer arguments = Structs.allocate(SIZEOF_SIGINFO + 3 * Long.BYTES);
+    arguments.putLong(SIZEOF_SIGINFO + 2 * Long.BYTES, set);
+    long scratch = Structs.writeScratch(thread, Structs.bytes(arguments));
     long timeout = scratch + SIZEOF_SIGINFO;
     thread.inject(
         SystemCall.RT_SIGTIMEDWAIT, timeout + 2 * Long.BYTES, scratch, timeout, Long.BYTES);
-    ByteBuffer info = ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGINFO));
-    SignalInfo.virtualize(info.order(ByteOrder.LITTLE_ENDIAN), thread.process());
+    ByteBuffer info = Structs.read(thread, scratch, SIZEOF_SIGINFO);
+    SignalInfo.virtualize(info, thread.process());
     return info;
   }
 
@@ -257,14 +250,8 @@ public final class Signals {
       int signal = Long.numberOfTrailingZeros(unmasked) + 1;
       unmasked &= unmasked - 1;
       if (!isIgnored(sigaction(thread, signal), signal)) {
-        ByteBuffer timeoutAndMask = ByteBuffer.allocate(3 * Long.BYTES);
-        timeoutAndMask.order(ByteOrder.LITTLE_ENDIAN).putLong(2 * Long.BYTES, mask);
-        long scratch = thread.scratch(timeoutAndMask.capacity());
-        try {
-          thread.write(scratch, timeoutAndMask.array());
-        } catch (BadAddressException e) {
-          throw new IllegalStateException(e);
-        }
+        ByteBuffer timeoutAndMask = Structs.allocate(3 * Long.BYTES).putLong(2 * Long.BYTES, mask);
+        long scratch = Structs.writeScratch(thread, Structs.bytes(timeoutAndMask));
         thread.inject(SystemCall.PPOLL, 0, 0, scratch, scratch + 2 * Long.BYTES, Long.BYTES);
         return true;
       }
@@ -349,11 +336,7 @@ public final class Signals {
   static ByteBuffer sigaction(LinuxThread thread, int signal) {
     long scratch = thread.scratch(SIZEOF_SIGACTION);
     thread.inject(SystemCall.RT_SIGACTION, signal, 0, scratch, Long.BYTES);
-    try {
-      return ByteBuffer.wrap(thread.read(scratch, SIZEOF_SIGACTION)).order(ByteOrder.LITTLE_ENDIAN);
-    } catch (BadAddressException e) {
-      throw new IllegalStateException(e);
-    }
+    return Structs.readScratch(thread, SIZEOF_SIGACTION);
   }
 
   // Delivery.

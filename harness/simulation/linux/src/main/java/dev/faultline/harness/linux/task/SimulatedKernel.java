@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.task;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.SharedPage;
@@ -245,12 +246,7 @@ public final class SimulatedKernel implements AutoCloseable {
   }
 
   private boolean hasRunnableThread(LinuxNode node) {
-    for (LinuxThread each : runQueue) {
-      if (each.process().node() == node) {
-        return true;
-      }
-    }
-    return false;
+    return Iterables.any(runQueue, each -> each.process().node() == node);
   }
 
   /** Counts a thread's work for the {@link BusyNodeBackoff}, and returns how long it must sleep. */

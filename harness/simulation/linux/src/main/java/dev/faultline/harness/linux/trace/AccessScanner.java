@@ -1,7 +1,5 @@
 package dev.faultline.harness.linux.trace;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,7 +43,7 @@ public final class AccessScanner {
 
   private AccessScanner(byte[] code, boolean isGo) {
     this.code = code;
-    this.words = ByteBuffer.wrap(code).order(LITTLE_ENDIAN);
+    this.words = Structs.of(code);
     this.isGo = isGo;
   }
 

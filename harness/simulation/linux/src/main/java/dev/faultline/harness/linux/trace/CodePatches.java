@@ -14,7 +14,6 @@ import static dev.faultline.harness.linux.abi.Elf.P_VADDR;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -66,8 +65,7 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
           SharedPage.CODE_ADDRESS + functionOffset - (relocatedAddress + CALL_INSTRUCTION_BYTES);
       return (int) distance != distance
           ? new byte[0]
-          : ByteBuffer.allocate(length)
-              .order(ByteOrder.LITTLE_ENDIAN)
+          : Structs.allocate(length)
               .put((byte) 0xe8)
               .putInt((int) distance)
               .put(NOPS[length - CALL_INSTRUCTION_BYTES])

@@ -7,8 +7,6 @@ import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Ptrace.RSP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -117,7 +115,7 @@ final class InstructionTrace {
       address += index == 4 ? 0 : state[Tracee.registerIndex(index)] << (code[last] >> 6 & 3);
     }
     int base = code[last] & 7;
-    int displacement = ByteBuffer.wrap(code).order(ByteOrder.LITTLE_ENDIAN).getInt(last + 1);
+    int displacement = Structs.of(code).getInt(last + 1);
     if (mod == 0 && base == 5) {
       return address + displacement + (hasSib ? 0 : nextInstruction);
     }

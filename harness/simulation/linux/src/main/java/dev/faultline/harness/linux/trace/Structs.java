@@ -49,4 +49,24 @@ public final class Structs {
       throws BadAddressException {
     write(thread, address, allocate(Integer.BYTES).putInt(value));
   }
+
+  /** Reads the result of an injected call from the scratch memory, which is always mapped. */
+  public static ByteBuffer readScratch(StoppedThread thread, int length) {
+    try {
+      return read(thread, thread.scratch(length), length);
+    } catch (BadAddressException e) {
+      throw new IllegalStateException("the program has unmapped the shared page", e);
+    }
+  }
+
+  /** Copies an argument of an injected call to the scratch memory, and returns its address. */
+  public static long writeScratch(StoppedThread thread, byte[] data) {
+    long address = thread.scratch(data.length);
+    try {
+      thread.write(address, data);
+    } catch (BadAddressException e) {
+      throw new IllegalStateException("the program has unmapped the shared page", e);
+    }
+    return address;
+  }
 }

@@ -3,7 +3,6 @@ package dev.faultline.harness.linux.trace;
 import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMESPEC;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 
 /** Converts between nanoseconds and {@code struct timespec} or {@code struct timeval}. */
@@ -29,8 +28,7 @@ public final class TimeStructs {
 
   private static long readNanos(StoppedThread thread, long address, long fractionUnitNanos)
       throws BadAddressException {
-    ByteBuffer data =
-        ByteBuffer.wrap(thread.read(address, SIZEOF_TIMESPEC)).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer data = Structs.of(thread.read(address, SIZEOF_TIMESPEC));
     long seconds = data.getLong();
     long fraction = data.getLong();
     if (seconds < 0 || fraction < 0 || fraction >= SECOND_NANOS / fractionUnitNanos) {
@@ -58,10 +56,6 @@ public final class TimeStructs {
   }
 
   private static byte[] encode(long seconds, long fraction) {
-    return ByteBuffer.allocate(SIZEOF_TIMESPEC)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .putLong(seconds)
-        .putLong(fraction)
-        .array();
+    return Structs.allocate(SIZEOF_TIMESPEC).putLong(seconds).putLong(fraction).array();
   }
 }

@@ -12,7 +12,6 @@ import static dev.faultline.harness.linux.abi.Elf.SIZEOF_ELF64_SYM;
 import static dev.faultline.harness.linux.abi.Elf.ST_VALUE;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +26,7 @@ public record Vdso(Map<String, Integer> functions, int syscallOffset) {
 
   /** Parses the ELF image of the vDSO. */
   public static Vdso of(byte[] image) {
-    ByteBuffer elf = ByteBuffer.wrap(image).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer elf = Structs.of(image);
     Map<String, Integer> functions = new LinkedHashMap<>();
     int sections = (int) elf.getLong(E_SHOFF);
     for (int i = 0; i < elf.getShort(E_SHNUM); i++) {
