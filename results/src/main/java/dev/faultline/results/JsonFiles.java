@@ -27,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -149,24 +150,20 @@ public final class JsonFiles {
     }
   }
 
-  private static final class PropertyWriter extends ValueSerializer<Property> {
-    @Override
-    public void serialize(Property value, JsonGenerator out, SerializationContext context) {
-      context.writeValue(out, value.json());
-    }
+  /** Writes a value that converts itself to its stored form. */
+  private static <T> ValueSerializer<T> writerOf(Function<T, Json> json) {
+    return new ValueSerializer<>() {
+      @Override
+      public void serialize(T value, JsonGenerator out, SerializationContext context) {
+        context.writeValue(out, json.apply(value));
+      }
+    };
   }
 
   private static final class PropertyReader extends ValueDeserializer<Property> {
     @Override
     public Property deserialize(JsonParser in, DeserializationContext context) {
       return Property.of(context.readValue(in, Json.Obj.class));
-    }
-  }
-
-  private static final class AboutWriter extends ValueSerializer<About> {
-    @Override
-    public void serialize(About value, JsonGenerator out, SerializationContext context) {
-      context.writeValue(out, value.json());
     }
   }
 
@@ -207,9 +204,9 @@ public final class JsonFiles {
                   .addSerializer(Json.class, new TreeWriter())
                   .addKeySerializer(String.class, new KeyWriter())
                   .addDeserializer(Json.Obj.class, new TreeReader())
-                  .addSerializer(Property.class, new PropertyWriter())
+                  .addSerializer(Property.class, writerOf(Property::json))
                   .addDeserializer(Property.class, new PropertyReader())
-                  .addSerializer(About.class, new AboutWriter())
+                  .addSerializer(About.class, writerOf(About::json))
                   .addDeserializer(About.class, new AboutReader()))
           .addMixIn(Finding.class, FindingMembers.class)
           .addMixIn(Finding.Severity.class, SeverityNames.class)

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.revisions;
 
 import static dev.faultline.checkers.json.Members.member;
+import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
 import dev.faultline.checkers.json.Json;
@@ -34,18 +35,14 @@ public record WatchSegment(
   /** Parses the result of {@link #json}. */
   public static WatchSegment of(Json stored) {
     return new WatchSegment(
-        integerMemberOrZero(stored, "id"),
+        number(stored, "id"),
         text(stored, "prefix"),
-        integerMemberOrZero(stored, "start"),
-        integerMemberOrZero(stored, "createdAt"),
-        integerMemberOrZero(stored, "lastEvent"),
-        integerMemberOrZero(stored, "lastProgress"),
+        number(stored, "start"),
+        number(stored, "createdAt"),
+        number(stored, "lastEvent"),
+        number(stored, "lastProgress"),
         member(stored, "events"),
-        integerMemberOrZero(stored, "compacted"));
-  }
-
-  private static long integerMemberOrZero(Json stored, String name) {
-    return member(stored, name) instanceof Json.Int(long number) ? number : 0;
+        number(stored, "compacted"));
   }
 
   /** Returns the first revision that the watch had yet to deliver when this segment began. */

@@ -1,10 +1,9 @@
 package dev.faultline.lab;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.LoggerContext;
 import dev.faultline.checkers.Labelled;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -19,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -87,9 +84,8 @@ public final class LinuxBenchmark extends LabCommand {
 
   /** The entry point of the child JVM. */
   public static void main(String[] arguments) throws IOException, EnvironmentException {
-    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
-      log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
-    }
+    HarnessLogging.configure(); // As in a hunt.
+
     System.out.println(
         "load           virtual s  programs s  faultline s  times real time  ms an operation");
     for (int run = 0; run < Integer.parseInt(arguments[2]); run++) {

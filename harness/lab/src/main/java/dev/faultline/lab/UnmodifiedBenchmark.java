@@ -1,8 +1,7 @@
 package dev.faultline.lab;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.LoggerContext;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -13,8 +12,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,9 +61,8 @@ public final class UnmodifiedBenchmark extends LabCommand {
 
   /** The entry point of the child JVM. */
   public static void main(String[] arguments) throws IOException, EnvironmentException {
-    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
-      log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
-    }
+    HarnessLogging.configure(); // As in a hunt.
+
     GivenOptions options =
         GivenOptions.NONE
             .with(ClusterSettings.SYSTEM, arguments[0])

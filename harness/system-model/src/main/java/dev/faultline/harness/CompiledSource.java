@@ -159,4 +159,11 @@ public record CompiledSource(Path directory, String mainClass) {
     }
     return all.toString();
   }
+
+  /** Compiles a driver or plugin into the user's cache. */
+  public static CompiledSource ofDriver(Path source, String classPath)
+      throws IOException, DoesNotCompileException {
+    Path cache = FileTree.cacheDirectory().resolve("drivers");
+    return of(source, classPath, fingerprint(classPath), cache, List.of());
+  }
 }

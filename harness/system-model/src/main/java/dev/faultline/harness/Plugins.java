@@ -9,7 +9,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,10 +33,9 @@ public final class Plugins {
    */
   public static URLClassLoader loader(List<Path> jars) {
     ClassLoader parent = Plugins.class.getClassLoader();
-    List<URL> urls = new ArrayList<>();
-    for (Path jar : jars) {
-      urls.add(jar.toString().endsWith(".java") ? compile(jar, jars) : jarUrl(jar));
-    }
+    Stream<URL> urls =
+        jars.stream()
+            .map(jar -> jar.toString().endsWith(".java") ? compile(jar, jars) : jarUrl(jar));
     return new URLClassLoader("plugins", urls.toArray(URL[]::new), parent);
   }
 
@@ -52,15 +50,7 @@ public final class Plugins {
                 plugins.stream().map(Path::toString).filter(name -> !name.endsWith(".java")))
             .collect(Collectors.joining(File.pathSeparator));
     try {
-      return CompiledSource.of(
-              source,
-              classPath,
-              CompiledSource.fingerprint(classPath),
-              FileTree.cacheDirectory().resolve("drivers"),
-              List.of())
-          .directory()
-          .toUri()
-          .toURL();
+      return CompiledSource.ofDriver(source, classPath).directory().toUri().toURL();
     } catch (CompiledSource.DoesNotCompileException e) {
       throw new UserError("plugin", source + " does not compile:\n" + e.getMessage());
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness;
 
+import com.google.common.collect.Maps;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,11 +142,8 @@ public sealed interface YamlNode {
 
     /** Returns every key with its scalar value, which may be empty. */
     public Map<String, Text> texts() {
-      Map<String, Text> texts = new LinkedHashMap<>();
-      for (Map.Entry<String, Entry> entry : entries.entrySet()) {
-        texts.put(entry.getKey(), requireScalar(entry.getKey(), entry.getValue().value()));
-      }
-      return texts;
+      return new LinkedHashMap<>(
+          Maps.transformEntries(entries, (key, entry) -> requireScalar(key, entry.value())));
     }
 
     /**

@@ -4,6 +4,7 @@ import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
 import static dev.faultline.workloads.etcd.EtcdTransport.definiteFailure;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.RangeTransaction;
@@ -166,9 +167,8 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
     }
 
     Map<String, String> values() {
-      Map<String, String> values = new LinkedHashMap<>();
-      entries.forEach((key, keyValue) -> values.put(key, text(keyValue.getValue())));
-      return values;
+      return new LinkedHashMap<>(
+          Maps.transformValues(entries, keyValue -> text(keyValue.getValue())));
     }
 
     /** Returns the revision that last modified {@code key}, or 0 if the key does not exist. */

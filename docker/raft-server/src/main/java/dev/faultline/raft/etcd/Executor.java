@@ -122,12 +122,7 @@ final class Executor {
    * it for every transaction.
    */
   private boolean holds(List<Compare> comparisons) {
-    for (Compare comparison : comparisons) {
-      if (!new TxnComparison(comparison).holds(startSnapshot)) {
-        return false;
-      }
-    }
-    return true;
+    return comparisons.stream().allMatch(each -> new TxnComparison(each).holds(startSnapshot));
   }
 
   /** Runs {@code check} on every operation of the branch and of its nested branches. */

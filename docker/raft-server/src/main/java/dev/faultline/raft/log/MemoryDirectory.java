@@ -1,5 +1,6 @@
 package dev.faultline.raft.log;
 
+import com.google.common.collect.Maps;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -187,9 +188,7 @@ public final class MemoryDirectory implements LogDirectory {
 
   /** Returns the size of each file in bytes, keyed by name. */
   public Map<String, Integer> sizes() {
-    Map<String, Integer> sizes = new TreeMap<>();
-    filesByName.forEach((name, content) -> sizes.put(name, content.size));
-    return sizes;
+    return new TreeMap<>(Maps.transformValues(filesByName, content -> content.size));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.faultline.raft.transport;
 
+import com.google.common.base.Throwables;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLException;
@@ -30,7 +31,7 @@ final class TlsErrors {
   }
 
   private static String describe(SSLException error) {
-    Throwable root = rootCause(error);
+    Throwable root = Throwables.getRootCause(error);
     String message = String.valueOf(root.getMessage());
     if (root instanceof GeneralSecurityException) {
       return "its certificate is not accepted: " + message;
@@ -48,14 +49,7 @@ final class TlsErrors {
    * a configuration error.
    */
   static boolean isPeerTimeout(Throwable failure) {
-    return String.valueOf(rootCause(failure).getMessage()).contains(PEER_TIMEOUT_ALERT);
-  }
-
-  private static Throwable rootCause(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return root;
+    return String.valueOf(Throwables.getRootCause(failure).getMessage())
+        .contains(PEER_TIMEOUT_ALERT);
   }
 }

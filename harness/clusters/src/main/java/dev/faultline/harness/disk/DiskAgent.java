@@ -7,13 +7,13 @@ import com.google.common.collect.ImmutableMap;
 import com.sun.jna.Native;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.FileSystemType;
+import dev.faultline.harness.Plugins;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.nemeses.DiskState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -93,17 +93,9 @@ public final class DiskAgent {
             DiskLoss.class,
             Native.class,
             ImmutableMap.class)
-        .map(DiskAgent::jarOf)
+        .map(type -> Plugins.codeSourceOf(type).toString())
         .distinct()
         .collect(Collectors.joining(":"));
-  }
-
-  static String jarOf(Class<?> type) {
-    try {
-      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException("the jar of " + type + " cannot be found", e);
-    }
   }
 
   /**

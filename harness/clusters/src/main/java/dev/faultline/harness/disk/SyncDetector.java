@@ -3,6 +3,7 @@ package dev.faultline.harness.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.faultline.harness.Plugins;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -157,7 +158,7 @@ final class SyncDetector {
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
                 "-cp",
-                DiskAgent.jarOf(PageDirtier.class),
+                Plugins.codeSourceOf(PageDirtier.class).toString(),
                 PageDirtier.class.getName(),
                 mountPoint.toString())
             .redirectErrorStream(true);

@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -117,15 +116,6 @@ final class FilteredLinks implements ClusterLinks {
                     .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(resets).thenApply(unused -> 0L);
-  }
-
-  /**
-   * Returns both directions of {@code link}, because a TCP connection needs both even if its data
-   * flows in one.
-   */
-  @Override
-  public Set<Link> probePath(Link link) {
-    return new LinkedHashSet<>(List.of(link, link.reverse()));
   }
 
   @Override

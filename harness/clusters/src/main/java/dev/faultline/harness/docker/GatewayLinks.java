@@ -91,18 +91,15 @@ record GatewayLinks(
 
   @Override
   public Map<String, InetSocketAddress> peerAddressesFor(String node) {
-    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    proxies
-        .peerAddressesFor(node)
-        .forEach((peer, address) ->
-            addresses.put(
-                peer,
+    return new LinkedHashMap<>(
+        Maps.transformEntries(
+            proxies.peerAddressesFor(node),
+            (peer, address) ->
                 role.network().peerRouting() == PeerRouting.SOCKS
                     ? InetSocketAddress.createUnresolved(address.getHostString(), peerPort)
                     : peer.equals(node)
                         ? pod(node).internalAddress(peerPort)
                         : addressForContainers(address)));
-    return addresses;
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.faultline.harness.docker;
 
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.InternetProtocol;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterLayout;
@@ -148,11 +147,6 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
             || infrastructure.disconnectedNodes.contains(link.to())
         ? CompletableFuture.failedFuture(new IOException("an end of " + link + " is disconnected"))
         : proxies.probe(link, payloadBytes);
-  }
-
-  @Override
-  public Set<Link> probePath(Link link) {
-    return ImmutableSet.of(link, link.reverse());
   }
 
   @Override

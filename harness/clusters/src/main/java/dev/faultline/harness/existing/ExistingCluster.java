@@ -178,22 +178,22 @@ public final class ExistingCluster implements ManagedCluster {
   /** Does nothing, because the cluster's operator is responsible for restarting nodes. */
   @Override
   public CompletionStage<Void> setExitAllowed(String node, String fault, boolean allowed) {
-    return completedStage();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> startAll() {
-    return completedStage();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return completedStage();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> kill(String node) {
-    return completedStage();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
@@ -204,10 +204,6 @@ public final class ExistingCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> resume(String node) {
-    return completedStage();
-  }
-
-  private static CompletionStage<Void> completedStage() {
     return CompletableFuture.completedFuture(null);
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.ledger;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.ExternalCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,12 +81,7 @@ public final class ProcessTable {
       return state.strip().startsWith("T");
     }
     try (var threads = Files.newDirectoryStream(procDirectory(pid).resolve("task"))) {
-      for (Path thread : threads) {
-        if (!isThreadStopped(thread)) {
-          return false;
-        }
-      }
-      return true;
+      return Iterables.all(threads, ProcessTable::isThreadStopped);
     } catch (NoSuchFileException unused) {
       return false;
     }
@@ -115,7 +111,7 @@ public final class ProcessTable {
         : startEpochMillis(pid).stream().mapToObj(Long::toString).findFirst();
   }
 
-  private static Optional<String> bootId() {
+  public static Optional<String> bootId() {
     try {
       return Optional.of(Files.readString(BOOT_ID).strip());
     } catch (IOException unused) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.IOSupplier;
 
 /**
  * Finds images in archives or in the container engine, and unpacks each digest once into a cache.
@@ -148,18 +149,14 @@ public record ImageStore(
     }
   }
 
-  @FunctionalInterface
-  private interface ArchiveSource {
-    InputStream open() throws IOException;
-  }
-
   /**
    * Reads an archive that must first be copied to a file, because its manifest may come last.
    *
    * @param origin identifies the archive's content, so that the copy is made only once
    */
   private Optional<CachedImage> findInStream(
-      String origin, ArchiveSource source, Optional<String> name, String label) throws IOException {
+      String origin, IOSupplier<InputStream> source, Optional<String> name, String label)
+      throws IOException {
     Optional<CachedImage> cached = acquireByOrigin(origin);
     if (cached.isPresent()) {
       return cached;
@@ -171,7 +168,7 @@ public record ImageStore(
       }
       progress.accept("reading the image " + label);
       Path copy = update.createTemporaryDirectory().resolve("image.tar");
-      try (InputStream raw = source.open();
+      try (InputStream raw = source.get();
           InputStream in = new LimitedInput(ImageArchive.decompress(raw), cache.maxBytes())) {
         Files.copy(in, copy);
       }

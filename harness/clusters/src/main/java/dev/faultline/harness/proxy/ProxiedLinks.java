@@ -1,5 +1,6 @@
 package dev.faultline.harness.proxy;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.PeerRouting;
@@ -107,10 +108,9 @@ public final class ProxiedLinks implements ClusterLinks {
       List<Port> ports =
           new ArrayList<>(List.of(createProxiesForPort(proxies, routing, "", peers)));
       for (Map.Entry<String, Map<String, Integer>> extraPort : extraPorts.entrySet()) {
-        Map<String, InetSocketAddress> nodes = new LinkedHashMap<>();
-        extraPort
-            .getValue()
-            .forEach((node, number) -> nodes.put(node, new InetSocketAddress(host(peers), number)));
+        Map<String, InetSocketAddress> nodes =
+            Maps.transformValues(
+                extraPort.getValue(), number -> new InetSocketAddress(host(peers), number));
         ports.add(createProxiesForPort(proxies, routing, extraPort.getKey(), nodes));
       }
       ProxiedLinks links = new ProxiedLinks(role, ports, proxies);
@@ -210,11 +210,10 @@ public final class ProxiedLinks implements ClusterLinks {
 
   @Override
   public Map<String, InetSocketAddress> peerAddressesFor(String node) {
-    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    peerAddressesByNode()
-        .forEach((peer, address) ->
-            addresses.put(
-                peer,
+    return new LinkedHashMap<>(
+        Maps.transformEntries(
+            peerAddressesByNode(),
+            (peer, address) ->
                 switch (routing) {
                   case SOCKS ->
                       InetSocketAddress.createUnresolved(virtualHost(peer), address.getPort());
@@ -222,7 +221,6 @@ public final class ProxiedLinks implements ClusterLinks {
                   case JAVA, DIRECT -> address;
                   case ADDRESSES -> ports.getFirst().connectAddress(node, peer);
                 }));
-    return addresses;
   }
 
   @Override

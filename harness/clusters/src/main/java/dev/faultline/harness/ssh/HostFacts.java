@@ -6,10 +6,9 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ledger.ProcessTable;
 import dev.faultline.nemeses.Capability;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,8 +31,6 @@ final class HostFacts {
       "run without network faults: --faults kill,pause.";
 
   private static final String NO_CLOCK_FAULTS_HINT = "remove 'clock' from --faults.";
-
-  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final Map<String, Map<String, String>> facts;
   private final Map<String, String> hostNames;
@@ -136,12 +133,8 @@ final class HostFacts {
   /** Returns the identity of this machine's kernel, or an empty string if it is unknown. */
   static String localKernel() {
     String system = System.getProperty("os.name");
-    try {
-      // Hosts run Linux, so they cannot share the kernel of another operating system.
-      return system.equals("Linux") ? Files.readString(BOOT_ID).strip() : system;
-    } catch (IOException unused) {
-      return "";
-    }
+    // Hosts run Linux, so they cannot share the kernel of another operating system.
+    return system.equals("Linux") ? ProcessTable.bootId().orElse("") : system;
   }
 
   /**

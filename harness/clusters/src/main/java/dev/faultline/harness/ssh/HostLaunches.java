@@ -2,6 +2,7 @@ package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -177,9 +178,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   }
 
   private Map<String, String> rewriteLocalPathsInValues(Map<String, String> texts) {
-    Map<String, String> result = new LinkedHashMap<>();
-    texts.forEach((name, text) -> result.put(name, files.rewrite(text)));
-    return result;
+    return new LinkedHashMap<>(Maps.transformValues(texts, files::rewrite));
   }
 
   /** Checks that {@code host} has what {@code node} needs, and returns its first-start setup. */

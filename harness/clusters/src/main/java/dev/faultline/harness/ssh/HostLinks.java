@@ -1,6 +1,7 @@
 package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.nemeses.Link;
@@ -60,9 +61,7 @@ final class HostLinks implements ClusterLinks {
   HostLinks(Map<String, SshHost> hosts, Map<String, InetSocketAddress> peers, Set<Integer> ports) {
     this.hosts = hosts;
     this.peers = peers;
-    Map<String, String> addresses = new LinkedHashMap<>();
-    peers.forEach((node, peer) -> addresses.put(node, peer.getAddress().getHostAddress()));
-    this.rules = new HostRules(addresses, ports, Map.of());
+    this.rules = new HostRules(Maps.toMap(peers.keySet(), this::address), ports, Map.of());
   }
 
   @Override
@@ -166,15 +165,6 @@ final class HostLinks implements ClusterLinks {
       }
     });
     return healed;
-  }
-
-  /**
-   * Returns both directions of {@code link}, because a TCP connection needs both even if its data
-   * flows in one.
-   */
-  @Override
-  public Set<Link> probePath(Link link) {
-    return new LinkedHashSet<>(List.of(link, link.reverse()));
   }
 
   /**

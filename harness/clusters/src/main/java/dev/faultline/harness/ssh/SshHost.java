@@ -1,10 +1,10 @@
 package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
+import com.google.common.io.Resources;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -95,9 +95,8 @@ final class SshHost implements Closeable {
   }
 
   private static String readHostScript() throws IOException {
-    try (InputStream in = SshHost.class.getResourceAsStream("remote/host.sh")) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
+    return Resources.toString(
+        Resources.getResource(SshHost.class, "remote/host.sh"), StandardCharsets.UTF_8);
   }
 
   /** Returns the shell command that starts the request loop of {@code host.sh}. */

@@ -1,6 +1,8 @@
 package dev.faultline.harness.ssh;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.EnvironmentException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,10 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 
 /** The connections to all hosts of a cluster. Runs tasks on them in parallel. */
@@ -43,25 +46,17 @@ final class SshHosts implements Closeable {
 
   /** Runs {@code task} for all nodes in parallel, waits for all, and throws the first failure. */
   <T> Map<String, T> runOnAll(Task<T> task) throws EnvironmentException {
-    Map<String, CompletableFuture<T>> futures = new LinkedHashMap<>();
-    for (String node : nodes) {
-      CompletableFuture<T> result = new CompletableFuture<>();
-      futures.put(node, result);
-      workers.execute(() -> {
-        try {
-          result.complete(task.run(node));
-        } catch (IOException | EnvironmentException | RuntimeException e) {
-          result.completeExceptionally(e);
-        }
-      });
-    }
+    Map<String, Future<T>> futures =
+        Maps.toMap(nodes, node -> workers.submit(() -> task.run(node)));
     Map<String, T> results = new LinkedHashMap<>();
     List<Throwable> failures = new ArrayList<>();
-    futures.forEach((node, result) ->
-        result
-            .handle((value, failure) ->
-                failure == null ? results.put(node, value) : failures.add(failure))
-            .join());
+    futures.forEach((node, result) -> {
+      try {
+        results.put(node, Uninterruptibles.getUninterruptibly(result));
+      } catch (ExecutionException e) {
+        failures.add(Objects.requireNonNull(e.getCause()));
+      }
+    });
     if (failures.isEmpty()) {
       return results;
     }
@@ -84,9 +79,7 @@ final class SshHosts implements Closeable {
 
   /** Returns all hosts by node name, in node order. */
   Map<String, SshHost> all() {
-    Map<String, SshHost> all = new LinkedHashMap<>();
-    nodes.forEach(node -> all.put(node, hostOf(node)));
-    return all;
+    return Maps.toMap(nodes, this::hostOf);
   }
 
   /** Cleans up all hosts and disconnects. */

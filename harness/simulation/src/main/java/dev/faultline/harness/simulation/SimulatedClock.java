@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.harness.Seed;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import java.time.Duration;
@@ -46,6 +47,11 @@ public final class SimulatedClock {
 
     /** Called with whether the wall clock was set, or only its rate changed. */
     void changed(boolean wasSet);
+  }
+
+  /** Returns clocks without drift, for a program that is not a node. */
+  public static SimulatedClock exact() {
+    return new SimulatedClock(SimulatorFaultRates.CALM, new Seed(0).random());
   }
 
   /** Creates clocks with a random drift within the limit that {@code faultRates} sets. */

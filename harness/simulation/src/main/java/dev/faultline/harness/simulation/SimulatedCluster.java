@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation;
 
 import static dev.faultline.nemeses.NodeCondition.ABSENT;
 
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.About;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.CapabilityTable;
@@ -393,10 +394,9 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   Map<String, SimulatedConnection> connections() {
-    Map<String, SimulatedConnection> connections = new LinkedHashMap<>();
-    hosts.forEach((node, host) ->
-        connections.put(node, new HostConnection(host, network::deliverReliably, scheduler)));
-    return connections;
+    return Maps.toMap(
+        hosts.keySet(),
+        node -> new HostConnection(host(node), network::deliverReliably, scheduler));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import com.google.common.collect.ImmutableSet;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -39,8 +40,13 @@ public interface ClusterLinks extends AutoCloseable {
   /** See {@link dev.faultline.nemeses.Cluster#probe}. */
   CompletionStage<Long> probe(Link link, int payloadBytes);
 
-  /** See {@link dev.faultline.nemeses.Cluster#probePath}. */
-  Set<Link> probePath(Link link);
+  /**
+   * See {@link dev.faultline.nemeses.Cluster#probePath}. The default is both directions of {@code
+   * link}, because a TCP connection needs both even if its data flows in one.
+   */
+  default Set<Link> probePath(Link link) {
+    return ImmutableSet.of(link, link.reverse());
+  }
 
   /**
    * Lets {@code calls} see the connections that pass through proxies. Does nothing without proxies.

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
@@ -62,19 +63,10 @@ public final class NodeProvisioning {
   public static NodeAddresses placeholderAddresses(
       SystemDescription system, List<String> nodes, String nodeName) {
     InetSocketAddress placeholder = Loopback.at(0);
-    Map<String, InetSocketAddress> all = new LinkedHashMap<>();
-    Map<String, Integer> ports = new LinkedHashMap<>();
-    for (String node : nodes) {
-      all.put(node, placeholder);
-      ports.put(node, placeholder.getPort());
-    }
-    Map<String, Map<String, Integer>> extraPorts = new LinkedHashMap<>();
-    system
-        .roleOf(nodeName)
-        .network()
-        .extraPorts()
-        .keySet()
-        .forEach(port -> extraPorts.put(port, ports));
+    Map<String, InetSocketAddress> all = Maps.toMap(nodes, unused -> placeholder);
+    Map<String, Integer> ports = Maps.toMap(nodes, unused -> placeholder.getPort());
+    Map<String, Map<String, Integer>> extraPorts =
+        Maps.transformValues(system.roleOf(nodeName).network().extraPorts(), unused -> ports);
     return new NodeAddresses(
             nodeName,
             placeholder,

@@ -40,6 +40,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.commons.io.function.IOConsumer;
+import org.apache.commons.io.function.IOFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,11 +154,8 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public Map<String, ClientEndpoint> clientEndpoints() {
-    Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
-    infrastructure
-        .clients()
-        .forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
-    return endpoints;
+    return new LinkedHashMap<>(
+        Maps.transformValues(infrastructure.clients(), ClientEndpoint.Address::new));
   }
 
   @Override
@@ -176,9 +175,7 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public Map<String, Path> assertions() {
-    Map<String, Path> files = new LinkedHashMap<>();
-    nodes.keySet().forEach(node -> files.put(node, layout.output(node).assertions()));
-    return files;
+    return Maps.toMap(nodes.keySet(), node -> layout.output(node).assertions());
   }
 
   @Override
@@ -317,9 +314,10 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   /** Runs a task that can take seconds on a separate thread, so that it delays no other fault. */
-  private <T> CompletionStage<T> callInBackground(String nodeName, NodeTask<T> task) {
+  private <T> CompletionStage<T> callInBackground(
+      String nodeName, IOFunction<ClusterNode, T> task) {
     return BlockingProbe.ask(
-        () -> task.call(Objects.requireNonNull(nodes.get(nodeName), nodeName)));
+        () -> task.apply(Objects.requireNonNull(nodes.get(nodeName), nodeName)));
   }
 
   private boolean hasClockEndpoint(String node) {
@@ -437,26 +435,18 @@ public final class ThreadedCluster implements ManagedCluster {
     return Optional.of(calls);
   }
 
-  private interface NodeAction {
-    void perform(ClusterNode node) throws IOException;
-  }
-
-  private interface NodeTask<T> {
-    T call(ClusterNode node) throws IOException;
-  }
-
-  private CompletableFuture<Void> runOnAllNodes(NodeAction action) {
+  private CompletableFuture<Void> runOnAllNodes(IOConsumer<ClusterNode> action) {
     return CompletableFuture.allOf(
         nodes.keySet().stream()
             .map(node -> runOnNode(node, action))
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> runOnNode(String nodeName, NodeAction action) {
+  private CompletableFuture<Void> runOnNode(String nodeName, IOConsumer<ClusterNode> action) {
     return callOnNode(
             nodeName,
             node -> {
-              action.perform(node);
+              action.accept(node);
               return node;
             })
         .thenAccept(unused -> {});
@@ -467,7 +457,7 @@ public final class ThreadedCluster implements ManagedCluster {
    * would die with that thread.
    */
   @SuppressWarnings("CatchThrowable")
-  private <T> CompletableFuture<T> callOnNode(String nodeName, NodeTask<T> task) {
+  private <T> CompletableFuture<T> callOnNode(String nodeName, IOFunction<ClusterNode, T> task) {
     ClusterNode node = nodes.get(nodeName);
     ExecutorService thread = threads.get(nodeName);
     if (node == null || thread == null) {
@@ -478,7 +468,7 @@ public final class ThreadedCluster implements ManagedCluster {
     try {
       thread.execute(() -> {
         try {
-          result.complete(task.call(node));
+          result.complete(task.apply(node));
         } catch (Throwable e) {
           result.completeExceptionally(e);
         }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.compose;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.YamlNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,9 +34,8 @@ final class ComposeValues {
 
   /** Returns the entries of a mapping of scalars, as a mutable map. */
   static Map<String, String> stringMap(YamlNode value) {
-    Map<String, String> pairs = new LinkedHashMap<>();
-    value.mapping("this", List.of()).texts().forEach((name, text) -> pairs.put(name, text.value()));
-    return pairs;
+    return new LinkedHashMap<>(
+        Maps.transformValues(value.mapping("this", List.of()).texts(), YamlNode.Text::value));
   }
 
   static boolean isTrue(YamlNode value) {

@@ -6,6 +6,7 @@ import static dev.faultline.checkers.faults.FileSystemType.POSIX;
 import static dev.faultline.checkers.faults.FileSystemType.XFS;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.crash.NameChange.Backup;
@@ -85,12 +86,7 @@ final class UnsyncedEntries {
 
   /** Returns the root of the further mount that contains {@code path}, or null if none does. */
   @Nullable Path mountOf(Path path) {
-    for (Path root : furtherMounts.keySet()) {
-      if (path.startsWith(root)) {
-        return root;
-      }
-    }
-    return null;
+    return Iterables.find(furtherMounts.keySet(), path::startsWith, null);
   }
 
   private Mount mount(Path path) {

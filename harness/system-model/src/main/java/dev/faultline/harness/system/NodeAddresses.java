@@ -149,12 +149,12 @@ public record NodeAddresses(
 
   /** Returns a copy for a node that uses TLS with {@code files}. */
   public NodeAddresses withTls(TlsFiles files) {
-    return with(Optional.of(files), morePorts, joins);
+    return with(peers, Optional.of(files), morePorts, joins);
   }
 
   /** Returns a copy with additional peer ports. */
   public NodeAddresses withMorePorts(Map<String, Map<String, Integer>> ports) {
-    return with(tls, ports, joins);
+    return with(peers, tls, ports, joins);
   }
 
   /**
@@ -162,29 +162,18 @@ public record NodeAddresses(
    * itself.
    */
   public NodeAddresses joining(List<String> members) {
-    return with(tls, morePorts, members);
+    return with(peers, tls, morePorts, members);
   }
 
   /** Returns a copy whose peers are only {@code role}, the nodes of this node's role. */
   public NodeAddresses among(List<String> role) {
     Map<String, InetSocketAddress> ofRole = new LinkedHashMap<>(peers);
     ofRole.keySet().retainAll(role);
-    return new NodeAddresses(
-        node,
-        client,
-        peer,
-        metrics,
-        advertisedClient,
-        ofRole,
-        socks,
-        dataDirectory,
-        clients,
-        tls,
-        morePorts,
-        joins);
+    return with(ofRole, tls, morePorts, joins);
   }
 
   private NodeAddresses with(
+      Map<String, InetSocketAddress> peers,
       Optional<TlsFiles> tlsFiles,
       Map<String, Map<String, Integer>> extraPorts,
       List<String> membersToJoin) {

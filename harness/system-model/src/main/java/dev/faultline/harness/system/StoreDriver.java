@@ -1,6 +1,5 @@
 package dev.faultline.harness.system;
 
-import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.workloads.client.ClientFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -142,11 +141,6 @@ public interface StoreDriver extends SystemDriver {
 
   @Override
   default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return new BlockingClients<>(
-        this,
-        new StoreDriverAdapter(this, timeout, ""),
-        StoreDriverAdapter.operations(this),
-        endpoints,
-        timeout);
+    return new StoreKeyspace(this, "").clients(endpoints, timeout);
   }
 }

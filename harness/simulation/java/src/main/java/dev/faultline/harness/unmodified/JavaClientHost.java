@@ -127,7 +127,7 @@ final class JavaClientHost extends ClientHost {
             setup.folder(),
             null,
             setup.log(),
-            new SimulatedClock(SimulatorFaultRates.CALM, context.seed().fork("clock").random()),
+            SimulatedClock.exact(),
             unused -> {});
     // Keeps the process alive even when all client threads have exited.
     process.onNonDaemonThreadStart();

@@ -29,6 +29,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IORunnable;
+import org.apache.commons.io.function.IOSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,25 +177,17 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     return Thread.currentThread().equals(modelThread);
   }
 
-  private interface ModelCall<T> {
-    T call() throws IOException;
-  }
-
-  private interface ModelChange {
-    void run() throws IOException;
-  }
-
   /** Runs {@code call}, attributing its file operations to the crash model, not to the node. */
-  private <T> T callModel(ModelCall<T> call) throws IOException {
+  private <T> T callModel(IOSupplier<T> call) throws IOException {
     modelThread = Thread.currentThread();
     try {
-      return call.call();
+      return call.get();
     } finally {
       modelThread = null;
     }
   }
 
-  private void updateModel(ModelChange change) throws IOException {
+  private void updateModel(IORunnable change) throws IOException {
     callModel(() -> {
       change.run();
       return true;

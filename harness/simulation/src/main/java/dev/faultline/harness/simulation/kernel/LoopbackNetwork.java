@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.kernel;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.Tracer;
@@ -148,12 +149,7 @@ public final class LoopbackNetwork {
 
   /** Returns the host that has {@code address}, or null. */
   @Nullable Host hostAt(InetAddress address) {
-    for (Host each : hosts.values()) {
-      if (each.address().equals(address)) {
-        return each;
-      }
-    }
-    return null;
+    return Iterables.find(hosts.values(), each -> each.address().equals(address), null);
   }
 
   /** Reports each address that a program tries to reach, successfully or not. */

@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation.kernel;
 
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
+import com.google.common.collect.Iterables;
 import com.google.common.math.IntMath;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,21 +57,11 @@ public final class Pipe {
 
   /** Returns whether an end is open for reading. */
   public boolean hasReader() {
-    for (PipeEnd each : ends) {
-      if (each.isReadEnd()) {
-        return true;
-      }
-    }
-    return false;
+    return Iterables.any(ends, PipeEnd::isReadEnd);
   }
 
   boolean hasWriter() {
-    for (PipeEnd each : ends) {
-      if (each.isWriteEnd()) {
-        return true;
-      }
-    }
-    return false;
+    return Iterables.any(ends, PipeEnd::isWriteEnd);
   }
 
   /** Runs {@code notification} for each open end that can exchange data with {@code end}. */

@@ -5,9 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
-import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.client.ClientLauncher;
 import dev.faultline.harness.system.machine.LocalCommand;
@@ -60,9 +58,6 @@ final class LinuxRuntime implements Closeable {
     return new SimulatedCommands(
         commands,
         machines(),
-        new SimulatedClock(
-            SimulatorFaultRates.CALM,
-            context.seed().fork("clock of " + CommandFiles.NAME).random()),
         Files.createDirectory(scratch.path().resolve(CommandFiles.NAME)),
         () -> ++commandsStarted);
   }

@@ -6,7 +6,6 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.TlsFiles;
@@ -36,7 +35,7 @@ final class SimulatedClientLauncher implements ClientLauncher {
 
   private final NodePrograms.Machines machines;
   private final Scheduler scheduler;
-  private final SimulatedClock clock;
+  private final SimulatedClock clock = SimulatedClock.exact();
   private final Path scratchDirectory;
   private final Path sharedDirectory;
   private final Path log;
@@ -50,9 +49,7 @@ final class SimulatedClientLauncher implements ClientLauncher {
       throws IOException {
     this.machines = machines;
     this.scheduler = context.scheduler();
-    this.clock =
-        new SimulatedClock(
-            SimulatorFaultRates.CALM, context.seed().fork("clock of the client program").random());
+
     this.scratchDirectory = scratch.path().resolve("client.program");
     this.sharedDirectory = Files.createDirectories(scratchDirectory.resolve("shared"));
     this.log = ClientLauncher.logIn(context.logDirectory());

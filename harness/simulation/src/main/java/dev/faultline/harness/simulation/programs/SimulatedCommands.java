@@ -33,7 +33,7 @@ final class SimulatedCommands implements CommandRunner {
 
   private final CommandFiles files;
   private final NodePrograms.Machines machines;
-  private final SimulatedClock clock;
+  private final SimulatedClock clock = SimulatedClock.exact();
   private final Path homeParentDirectory;
   private final Path outputDirectoryLink;
   private final IntSupplier commandNumbers;
@@ -48,13 +48,12 @@ final class SimulatedCommands implements CommandRunner {
   SimulatedCommands(
       CommandFiles files,
       NodePrograms.Machines machines,
-      SimulatedClock clock,
       Path homeParentDirectory,
       IntSupplier commandNumbers)
       throws IOException {
     this.files = files;
     this.machines = machines;
-    this.clock = clock;
+
     this.homeParentDirectory = homeParentDirectory;
     this.commandNumbers = commandNumbers;
     // The symlink gives commands the same output path in every run, wherever the logs are stored.

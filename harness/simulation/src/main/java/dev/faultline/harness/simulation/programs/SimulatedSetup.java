@@ -6,7 +6,6 @@ import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +30,7 @@ final class SimulatedSetup {
 
   private final NodePrograms.Machines machines;
   private final Scheduler scheduler;
-  private final SimulatedClock clock;
+  private final SimulatedClock clock = SimulatedClock.exact();
   private final Path folder;
   private final List<NodeMachine> running = new ArrayList<>();
 
@@ -39,9 +38,7 @@ final class SimulatedSetup {
   SimulatedSetup(NodePrograms.Machines machines, SimulationContext context, Path folder) {
     this.machines = machines;
     this.scheduler = context.scheduler();
-    this.clock =
-        new SimulatedClock(
-            SimulatorFaultRates.CALM, context.seed().fork("clock of " + NAME).random());
+
     this.folder = folder;
   }
 

@@ -85,21 +85,20 @@ public record ClientProgram(
   public Map<String, Launch> launches(
       List<String> nodes, Map<String, InetSocketAddress> endpoints) {
     Map<String, InetSocketAddress> members = Maps.filterKeys(endpoints, nodes::contains);
-    Map<String, Launch> launches = new LinkedHashMap<>();
-    members.forEach((node, address) ->
-        launches.put(
-            node,
-            command.apply(
-                new NodeAddresses(
-                    node,
-                    address,
-                    address,
-                    address,
-                    address,
-                    members,
-                    Optional.empty(),
-                    "",
-                    endpoints))));
-    return launches;
+    return new LinkedHashMap<>(
+        Maps.transformEntries(
+            members,
+            (node, address) ->
+                command.apply(
+                    new NodeAddresses(
+                        node,
+                        address,
+                        address,
+                        address,
+                        address,
+                        members,
+                        Optional.empty(),
+                        "",
+                        endpoints))));
   }
 }

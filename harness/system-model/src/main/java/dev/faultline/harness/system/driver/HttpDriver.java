@@ -200,16 +200,15 @@ public record HttpDriver(
 
   private static Map<String, HttpSequence> parseRequests(
       Map<String, SystemFileRules.Command> commands, @Nullable HttpLogin login) {
-    Map<String, HttpSequence> requests = new LinkedHashMap<>();
-    commands.forEach((name, command) ->
-        requests.put(
-            name,
-            HttpSequence.parse(
-                command.steps(),
-                withLoginVariables(command.arguments(), login),
-                command.value(),
-                command.recorded())));
-    return requests;
+    return new LinkedHashMap<>(
+        Maps.transformValues(
+            commands,
+            command ->
+                HttpSequence.parse(
+                    command.steps(),
+                    withLoginVariables(command.arguments(), login),
+                    command.value(),
+                    command.recorded())));
   }
 
   /** Returns the requests that perform {@code operation}. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentReferences;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.Keyspace;
@@ -151,9 +152,7 @@ public record SqlDriver(
 
   private static Map<String, List<SqlStatement>> parseStatements(
       Map<String, SystemFileRules.Command> commands) {
-    Map<String, List<SqlStatement>> statements = new LinkedHashMap<>();
-    commands.forEach((name, command) -> statements.put(name, parseStatements(command)));
-    return statements;
+    return new LinkedHashMap<>(Maps.transformValues(commands, SqlDriver::parseStatements));
   }
 
   private static List<SqlStatement> parseStatements(SystemFileRules.Command command) {

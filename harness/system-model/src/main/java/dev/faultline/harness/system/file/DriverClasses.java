@@ -240,14 +240,7 @@ final class DriverClasses {
    */
   static Compiled compile(Path source, String errorLocation, ClassLoader loader) {
     try {
-      String classPath = classPath(loader);
-      CompiledSource compiled =
-          CompiledSource.of(
-              source,
-              classPath,
-              CompiledSource.fingerprint(classPath),
-              FileTree.cacheDirectory().resolve("drivers"),
-              List.of());
+      CompiledSource compiled = CompiledSource.ofDriver(source, classPath(loader));
       URL[] urls = {compiled.directory().toUri().toURL()};
       return new Compiled(
           compiled.mainClass(), compiled.directory(), loader("driver", urls, loader));

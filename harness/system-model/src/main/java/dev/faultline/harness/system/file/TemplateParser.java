@@ -43,11 +43,7 @@ record TemplateParser(Map<String, String> constants, PeerRouting routing, boolea
   }
 
   List<Template> parseAll(List<YamlNode.Text> texts) {
-    List<Template> templates = new ArrayList<>();
-    for (YamlNode.Text text : texts) {
-      templates.add(parse(text));
-    }
-    return templates;
+    return texts.stream().map(this::parse).toList();
   }
 
   /** Returns the templates in the mapping under {@code key}, by name. */
