@@ -152,27 +152,20 @@ public record SystemComparison(
     sentences.add(
         "%s got another seed; the first because of %s."
             .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
-    return withConclusion(sentences);
+    return with(sentences, unmetProperties, answers);
   }
 
   /** Returns a copy whose headline says that the answers were not compared, for {@code reason}. */
   public SystemComparison withSkippedAnswers(String reason) {
     List<String> sentences = new ArrayList<>(conclusion);
     sentences.set(0, sentences.getFirst() + " Skipped the comparison of answers: " + reason + ".");
-    return withConclusion(sentences);
+    return with(sentences, unmetProperties, answers);
   }
 
-  private SystemComparison withConclusion(List<String> sentences) {
+  private SystemComparison with(
+      List<String> sentences, List<Property> unmet, @Nullable AnswerComparison compared) {
     return new SystemComparison(
-        version,
-        sentences,
-        systems,
-        settings,
-        slowdowns,
-        limits,
-        metricRatios,
-        unmetProperties,
-        answers);
+        version, sentences, systems, settings, slowdowns, limits, metricRatios, unmet, compared);
   }
 
   /** Returns a comparison of answers alone, which has no rounds. */
@@ -192,32 +185,15 @@ public record SystemComparison(
     sentences.addAll(
         verdict() == ExitCode.VALID && compared.exitCode() != ExitCode.VALID ? 0 : sentences.size(),
         new AnswerText(compared).sentences());
-    return new SystemComparison(
-        version,
-        sentences,
-        systems,
-        settings,
-        slowdowns,
-        limits,
-        metricRatios,
-        unmetProperties,
-        compared);
+    return with(sentences, unmetProperties, compared);
   }
 
   /** Returns a copy that does not pass because of {@code property}, and says so. */
   public SystemComparison withUnmet(Property property) {
     List<String> sentences = new ArrayList<>(conclusion);
     sentences.add(verdict() == ExitCode.VALID ? 0 : sentences.size(), property.detail() + ".");
-    return new SystemComparison(
-        version,
-        sentences,
-        systems,
-        settings,
-        slowdowns,
-        limits,
-        metricRatios,
-        Stream.concat(unmetProperties.stream(), Stream.of(property)).toList(),
-        answers);
+    return with(
+        sentences, Stream.concat(unmetProperties.stream(), Stream.of(property)).toList(), answers);
   }
 
   /**

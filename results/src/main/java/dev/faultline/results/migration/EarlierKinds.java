@@ -4,15 +4,11 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.results.text.MessageMask;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.faultline.results.text.ResourceText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -97,14 +93,10 @@ public final class EarlierKinds {
   }
 
   private static List<String> resourceLines() {
-    try (InputStream file = EarlierKinds.class.getResourceAsStream("earlier-kinds.txt")) {
-      return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isBlank() && !line.startsWith("//"))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ResourceText.read(EarlierKinds.class, "earlier-kinds.txt")
+        .lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("//"))
+        .toList();
   }
 
   /**

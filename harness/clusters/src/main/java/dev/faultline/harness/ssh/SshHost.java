@@ -1,7 +1,7 @@
 package dev.faultline.harness.ssh;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.Resources;
+import dev.faultline.results.text.ResourceText;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class SshHost implements Closeable {
             """
                 .formatted(
                     SshCommand.quoted(directory),
-                    SshCommand.quoted(readHostScript()),
+                    SshCommand.quoted(ResourceText.read(SshHost.class, "remote/host.sh")),
                     SshCommand.quoted(
                         directory
                             + " already exists, probably because two host names refer to the same"
@@ -92,11 +92,6 @@ final class SshHost implements Closeable {
   /** Returns the run directory on each host. */
   static String directoryOf(String runId) {
     return "/var/tmp/faultline-" + runId;
-  }
-
-  private static String readHostScript() throws IOException {
-    return Resources.toString(
-        Resources.getResource(SshHost.class, "remote/host.sh"), StandardCharsets.UTF_8);
   }
 
   /** Returns the shell command that starts the request loop of {@code host.sh}. */

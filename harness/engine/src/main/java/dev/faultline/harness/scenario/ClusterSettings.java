@@ -58,13 +58,7 @@ public record ClusterSettings(
           "",
           "Comma-separated jars with custom systems, drivers, workloads or faults.",
           (given, unused) -> given.commaSeparatedElements().map(given::file).toList(),
-          jars ->
-              jars.isEmpty()
-                  ? ""
-                  : jars.stream()
-                      .map(jar -> ScenarioKey.quoted(jar.toString()))
-                      .toList()
-                      .toString());
+          ScenarioKey::quotedList);
 
   public static final ScenarioKey<Optional<String>> DEVIATION =
       new ScenarioKey<>(
@@ -138,8 +132,7 @@ public record ClusterSettings(
           "",
           "Comma-separated services of a compose file to inject faults into. Default: all but one-off jobs and clients.",
           (given, unused) -> given.commaSeparatedElements().toList(),
-          names ->
-              names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
+          ScenarioKey::quotedList);
 
   public static final ScenarioKey<Integer> NODES =
       new ScenarioKey<>(

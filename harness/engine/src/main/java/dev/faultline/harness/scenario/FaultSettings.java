@@ -189,10 +189,7 @@ public record FaultSettings(
           "",
           "Comma-separated patterns, such as *.wal, of the files or directories that the fault corrupt may damage. Default: all in a node's data directory.",
           (given, unused) -> parseCorruptFilePatterns(given),
-          patterns ->
-              patterns.isEmpty()
-                  ? ""
-                  : patterns.stream().map(ScenarioKey::quoted).toList().toString());
+          ScenarioKey::quotedList);
 
   public static final ScenarioKey<List<FailpointText>> FAILPOINT =
       new ScenarioKey<List<FailpointText>>(

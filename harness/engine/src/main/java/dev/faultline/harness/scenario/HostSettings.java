@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.TextFile;
@@ -38,10 +39,7 @@ public record HostSettings(
               "",
               "Comma-separated hosts for --cluster ssh, which run one node each. A path such as ./nodes names a file with one host per line.",
               (given, unused) -> hosts(given),
-              hosts ->
-                  hosts.isEmpty()
-                      ? ""
-                      : hosts.stream().map(ScenarioKey::quoted).toList().toString())
+              ScenarioKey::quotedList)
           .unusedWhen(HostSettings::unusedReason);
 
   static final ScenarioKey<Optional<String>> USER =
@@ -78,13 +76,7 @@ public record HostSettings(
               "Comma-separated client addresses for --cluster existing, such as 10.0.0.1:2379.",
               (given, unused) ->
                   given.commaSeparatedElements().map(HostSettings::endpoint).distinct().toList(),
-              all ->
-                  all.isEmpty()
-                      ? ""
-                      : all.stream()
-                          .map(address -> ScenarioKey.quoted(NodeAddresses.text(address)))
-                          .toList()
-                          .toString())
+              all -> ScenarioKey.quotedList(Lists.transform(all, NodeAddresses::text)))
           .unusedWhen(scenario ->
               Scenario.reasonIf(
                   scenario.cluster().kind() != ClusterKind.EXISTING,

@@ -68,8 +68,7 @@ public record LoadSettings(
           "",
           "Comma-separated operations of the workload, such as txn, that clients do not send. The final reads are not affected.",
           (given, unused) -> given.commaSeparatedElements().toList(),
-          names ->
-              names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
+          ScenarioKey::quotedList);
 
   /** Fits a 32-bit column, and resembles no row id, port, count or Unix time. */
   private static final int FIRST_UNIQUE = 700_000_001;

@@ -267,4 +267,11 @@ public record ScenarioKey<T>(
   public String toString() {
     return word;
   }
+
+  /** Returns a list as YAML, with its elements in quotes; empty for an empty list. */
+  static String quotedList(List<?> all) {
+    return all.isEmpty()
+        ? ""
+        : all.stream().map(each -> quoted(each.toString())).toList().toString();
+  }
 }

@@ -1,13 +1,10 @@
 package dev.faultline.harness.differential;
 
 import com.google.common.collect.Lists;
-import com.google.common.io.Resources;
 import com.google.protobuf.Message;
+import dev.faultline.results.text.ResourceText;
 import dev.faultline.workloads.etcd.EtcdCall;
 import dev.faultline.workloads.etcd.RequestGenerator;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -143,22 +140,17 @@ final class Sequences {
    * sequences.
    */
   private static List<List<Step>> read(String name) {
-    try {
-      String script =
-          Resources.toString(Resources.getResource(Sequences.class, name), StandardCharsets.UTF_8);
-      return Stream.of(script.replace("\n  ", " ").split("\n\n"))
-          .map(block ->
-              block
-                  .lines()
-                  .filter(line -> !line.startsWith("#"))
-                  .flatMap(Sequences::withEachAlternative)
-                  .map(Step::parse)
-                  .toList())
-          .filter(steps -> !steps.isEmpty())
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    String script = ResourceText.read(Sequences.class, name);
+    return Stream.of(script.replace("\n  ", " ").split("\n\n"))
+        .map(block ->
+            block
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .flatMap(Sequences::withEachAlternative)
+                .map(Step::parse)
+                .toList())
+        .filter(steps -> !steps.isEmpty())
+        .toList();
   }
 
   /** Returns a line for each combination of the alternatives {@code [a|b]} in {@code line}. */
