@@ -212,10 +212,6 @@ final class TransactionReport {
                 .formatted(guarantee.weakestImplyingModel().word(), guarantee.label()));
   }
 
-  CheckResult result(String checkerName, long startNanos) {
-    return result(checkerName, startNanos, /* showsOrder= */ false);
-  }
-
   CheckResult result(String checkerName, long startNanos, boolean showsOrder) {
     Verdict verdict = analysis.verdict();
     return new CheckResult(

@@ -75,12 +75,8 @@ record TransactionText(Transactions transactions) {
   static String operations(Transactions transactions, int first, int end) {
     return IntStream.range(first, end)
         .filter(op -> !transactions.scans.reads().get(op))
-        .mapToObj(op -> operation(transactions, op))
+        .mapToObj(op -> operation(transactions, op, MAX_LIST_ELEMENTS_SHOWN))
         .collect(Collectors.joining(" "));
-  }
-
-  static String operation(Transactions transactions, int op) {
-    return operation(transactions, op, MAX_LIST_ELEMENTS_SHOWN);
   }
 
   /**

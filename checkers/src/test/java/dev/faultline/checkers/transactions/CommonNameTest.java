@@ -108,7 +108,7 @@ class CommonNameTest {
             Set.of(ConsistencyModel.STRICT_SERIALIZABLE), Set.of(), false, false, wfrKeys, 8);
     CheckResult result =
         new TransactionReport(txns.check(options), options)
-            .result("transactions", System.nanoTime());
+            .result("transactions", System.nanoTime(), false);
     List<String> claims = result.findings().stream().map(Finding::claim).toList();
     assertThat(claims).anyMatch(each -> each.startsWith(claim));
   }

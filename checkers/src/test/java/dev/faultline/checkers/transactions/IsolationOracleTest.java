@@ -404,7 +404,8 @@ class IsolationOracleTest {
     TransactionAnalysis analysis =
         TransactionAnalysis.complete(transactions, options, Deadline.never(), Long.MAX_VALUE);
     if (analysis.refutation() != null) {
-      assertThat(new TransactionReport(analysis, options).result("", 0).violations()).isNotEmpty();
+      assertThat(new TransactionReport(analysis, options).result("", 0, false).violations())
+          .isNotEmpty();
     }
     return analysis.verdict();
   }

@@ -42,7 +42,7 @@ class LostWritesTest {
         .singleElement()
         .satisfies(cycle -> assertThat(cycle.length()).isEqualTo(2));
     assertThat(analysis.graph.edges()).isEqualTo((long) WRITES * WRITES);
-    assertThat(new TransactionReport(analysis, TransactionOptions.standard()).result("t", 0))
+    assertThat(new TransactionReport(analysis, TransactionOptions.standard()).result("t", 0, false))
         .satisfies(result ->
             assertThat(result.findings().getFirst().lines())
                 .anyMatch(line -> line.contains("missed T2's")));

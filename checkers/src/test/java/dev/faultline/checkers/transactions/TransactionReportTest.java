@@ -220,7 +220,7 @@ class TransactionReportTest {
     long minuteNanos = TimeUnit.MINUTES.toNanos(1);
     CheckResult result =
         new TransactionReport(analysis, TransactionOptions.standard())
-            .result("some", System.nanoTime() - minuteNanos);
+            .result("some", System.nanoTime() - minuteNanos, false);
     assertThat(result.checker()).isEqualTo("some");
     assertThat(result.elapsedNanos()).isBetween(minuteNanos, 5 * minuteNanos);
     assertThat(result.peakBytes()).isEqualTo(txns.transactions().sizeBytes());
@@ -258,7 +258,7 @@ class TransactionReportTest {
 
   private static CheckResult report(TransactionOptions options, Txns txns) {
     return new TransactionReport(txns.check(options), options)
-        .result(new TransactionChecker(Workload.APPEND, options).name(), System.nanoTime());
+        .result(new TransactionChecker(Workload.APPEND, options).name(), System.nanoTime(), false);
   }
 
   private static Json detail(CheckResult result, String name) {

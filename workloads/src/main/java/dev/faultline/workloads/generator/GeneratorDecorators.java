@@ -1,5 +1,7 @@
 package dev.faultline.workloads.generator;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.util.function.Predicate;
@@ -13,10 +15,8 @@ final class GeneratorDecorators {
   record Limited(Generator inner, long remainingInvocations) implements GeneratorDecorator {
 
     Limited {
-      if (remainingInvocations < 0) {
-        throw new IllegalArgumentException(
-            "a limit must be at least 0, not " + remainingInvocations);
-      }
+      checkArgument(
+          remainingInvocations >= 0, "a limit must be at least 0, not %s", remainingInvocations);
     }
 
     @Override
@@ -101,9 +101,7 @@ final class GeneratorDecorators {
     }
 
     static Paced withGap(Generator inner, long gapNanos) {
-      if (gapNanos < 0) {
-        throw new IllegalArgumentException("a delay must not be negative: " + gapNanos);
-      }
+      checkArgument(gapNanos >= 0, "a delay must not be negative: %s", gapNanos);
       return new Paced(inner, gapNanos, false, Long.MIN_VALUE);
     }
 
@@ -141,9 +139,7 @@ final class GeneratorDecorators {
     static final long NOT_STARTED = Long.MIN_VALUE;
 
     TimeLimited {
-      if (durationNanos < 0) {
-        throw new IllegalArgumentException("a time limit must not be negative: " + durationNanos);
-      }
+      checkArgument(durationNanos >= 0, "a time limit must not be negative: %s", durationNanos);
     }
 
     @Override
@@ -179,9 +175,7 @@ final class GeneratorDecorators {
       implements GeneratorDecorator {
 
     Repeated {
-      if (remainingPasses < 0) {
-        throw new IllegalArgumentException("cannot repeat " + remainingPasses + " times");
-      }
+      checkArgument(remainingPasses >= 0, "cannot repeat %s times", remainingPasses);
     }
 
     @Override

@@ -47,10 +47,6 @@ record AdaptiveKeyGenerator(
    */
   private static final int OUTAGE_THRESHOLD = 3;
 
-  AdaptiveKeyGenerator(String key, boolean onlyReadInOutages, Generator inner) {
-    this(key, onlyReadInOutages, inner, List.of(), 0);
-  }
-
   @Override
   public Generator withInner(Generator next) {
     return new AdaptiveKeyGenerator(

@@ -168,8 +168,9 @@ public record RegisterWorkload(
             keyNumber % 2 == 0,
             Generators.any(
                 readerReads.onThreads(isReader),
-                Generators.mix(weights, reads, writes, casOperations)
-                    .onThreads(isReader.negate())));
+                Generators.mix(weights, reads, writes, casOperations).onThreads(isReader.negate())),
+            List.of(),
+            0);
     return isLongLived(keyNumber)
         ? group
         : OperationLimit.jittered(key, group, operationsPerKey, random);

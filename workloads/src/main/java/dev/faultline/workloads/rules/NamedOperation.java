@@ -66,11 +66,6 @@ public sealed interface NamedOperation extends Operation.Other {
       this(name, condition, role, "");
     }
 
-    /** Creates a query for the client's own node. */
-    public RuleQuery(String name, String condition) {
-      this(name, condition, "");
-    }
-
     RuleQuery at(QueryStage otherStage) {
       return new RuleQuery(name, condition, role, node, otherStage);
     }

@@ -65,7 +65,7 @@ class RulesWorkloadTest {
 
   @Test
   void aQueryToAnotherRoleDoesNotProbeTheClientsNodes() {
-    assertThat(workload.probe()).contains(new NamedOperation.RuleQuery("stored", ONCE.text()));
+    assertThat(workload.probe()).contains(new NamedOperation.RuleQuery("stored", ONCE.text(), ""));
   }
 
   @Test

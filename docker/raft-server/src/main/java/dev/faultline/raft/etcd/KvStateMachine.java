@@ -71,10 +71,6 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   private long leaderSeenNanos;
   private volatile KvSnapshot snapshot = KvSnapshot.EMPTY;
 
-  public KvStateMachine(NodePolicy policy) {
-    this(policy, AutoCompaction.NEVER, Integer.MAX_VALUE);
-  }
-
   public KvStateMachine(NodePolicy policy, AutoCompaction compaction, int maxPartBytes) {
     this.maxPartBytes = maxPartBytes;
     this.policy = policy;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.NodePolicy;
+import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.etcd.EtcdService;
 import dev.faultline.raft.etcd.ImmediateNode;
 import dev.faultline.raft.etcd.KvStateMachine;
@@ -58,7 +59,7 @@ final class ServiceWitnesses {
 
   /** A follower whose clock is fast finds a lease expired, of which the leader knows nothing. */
   private static void aClockRunsAhead(Supplier<NodePolicy> policy) {
-    var store = new KvStateMachine(policy.get());
+    var store = new KvStateMachine(policy.get(), AutoCompaction.NEVER, Integer.MAX_VALUE);
     var node = new ImmediateNode(store);
     EtcdService etcd = node.service();
     Supplier<ConsensusStatus> follower = node::statusOfFollower;
@@ -122,12 +123,12 @@ final class ServiceWitnesses {
 
   /** A key is made and deleted; then the node comes back with a snapshot, and another is made. */
   private static void aNodeGoesOnFromASnapshot(Supplier<NodePolicy> policy) {
-    var before = new KvStateMachine(policy.get());
+    var before = new KvStateMachine(policy.get(), AutoCompaction.NEVER, Integer.MAX_VALUE);
     EtcdService etcd = new ImmediateNode(before).service();
     etcd.put(put("key", "1"));
     etcd.deleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("key")).build());
     long given = before.snapshot().revision();
-    var after = new KvStateMachine(policy.get());
+    var after = new KvStateMachine(policy.get(), AutoCompaction.NEVER, Integer.MAX_VALUE);
     after.restore(2, before.contents());
     new ImmediateNode(after).service().put(put("key", "2"));
 
@@ -159,7 +160,8 @@ final class ServiceWitnesses {
 
   private static EtcdService service(Supplier<NodePolicy> policy) {
     NodePolicy decisions = policy.get();
-    return new ImmediateNode(new KvStateMachine(decisions)).service(decisions);
+    return new ImmediateNode(new KvStateMachine(decisions, AutoCompaction.NEVER, Integer.MAX_VALUE))
+        .service(decisions);
   }
 
   private static void grant(EtcdService etcd, long lease) {

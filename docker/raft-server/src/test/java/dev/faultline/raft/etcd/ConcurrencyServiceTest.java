@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Locks and elections: who comes first is first, and who goes is not waited for. */
 class ConcurrencyServiceTest {
 
-  private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+  private final KvStateMachine machine =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
   private final EtcdService service = new ImmediateNode(machine).service();
 
   @BeforeEach

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.Test;
 
 class EtcdServiceTest {
 
-  private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+  private final KvStateMachine machine =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
   private final ImmediateNode node = new ImmediateNode(machine);
   private final ClusterMembers cluster =
       new ClusterMembers(

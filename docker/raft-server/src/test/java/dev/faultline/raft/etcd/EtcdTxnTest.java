@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdTxnTest {
 
-  private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+  private final KvStateMachine machine =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
   private final ImmediateNode node = new ImmediateNode(machine);
   private final EtcdService service = node.service();
 

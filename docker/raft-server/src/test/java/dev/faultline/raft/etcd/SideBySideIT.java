@@ -46,7 +46,8 @@ class SideBySideIT {
   @Test
   void theServerAnswersAsEtcdDoes() throws Exception {
     assumeTrue(EtcdProcess.isOnPath(), "no etcd on the path (Debian: apt-get install etcd-server)");
-    KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+    KvStateMachine machine =
+        new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
     EtcdService ours = new ImmediateNode(machine).service();
     try (EtcdProcess etcd = EtcdProcess.start(directory)) {
       ManagedChannel channel = NettyChannelBuilder.forAddress(etcd.client()).usePlaintext().build();

@@ -38,7 +38,8 @@ class WatchSideBySideIT {
   @Test
   void watchesReceiveTheSameEventsAsOnEtcd() throws Exception {
     assumeTrue(EtcdProcess.isOnPath(), "no etcd on the path (Debian: apt-get install etcd-server)");
-    KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+    KvStateMachine machine =
+        new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
     EtcdService ours = new ImmediateNode(machine).service();
     SplittableRandom random = new SplittableRandom(17);
     RandomRequests requests = new RandomRequests(random.split());

@@ -28,7 +28,8 @@ class WatchStreamTest {
 
   private static final int MEBIBYTE = 1 << 20;
 
-  private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+  private final KvStateMachine machine =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
   private final ImmediateNode node = new ImmediateNode(machine);
   private final EtcdService service = node.service();
   private final List<WatchResponse> heard = new ArrayList<>();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import dev.faultline.raft.consensus.NodePolicy;
+import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.etcd.EtcdService;
 import dev.faultline.raft.etcd.ImmediateNode;
 import dev.faultline.raft.etcd.KvStateMachine;
@@ -63,7 +64,8 @@ class EtcdGrpcServerTest {
   private static final ByteString KEY_BYTES = ByteString.copyFromUtf8("a");
   private static final ByteSequence KEY = ByteSequence.from(KEY_BYTES.toByteArray());
 
-  private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+  private final KvStateMachine machine =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
   private final ImmediateNode node = new ImmediateNode(machine);
   private final EtcdService service = node.service();
   private final List<ManagedChannel> channels = new ArrayList<>();

@@ -3,6 +3,7 @@ package dev.faultline.raft.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.raft.consensus.NodePolicy;
+import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.etcd.ImmediateNode;
 import dev.faultline.raft.etcd.KvStateMachine;
 import dev.faultline.raft.node.NodeClock;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.Test;
 class HealthServerTest {
 
   private @Nullable NodeClock clock;
-  private final ImmediateNode node = new ImmediateNode(new KvStateMachine(NodePolicy.SOUND));
+  private final ImmediateNode node =
+      new ImmediateNode(
+          new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE));
 
   @Test
   void isHealthyWhileItKnowsALeader() throws Exception {

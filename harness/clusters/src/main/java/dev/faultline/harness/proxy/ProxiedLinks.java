@@ -1,5 +1,7 @@
 package dev.faultline.harness.proxy;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.cluster.ClusterLinks;
@@ -74,9 +76,7 @@ public final class ProxiedLinks implements ClusterLinks {
      */
     InetSocketAddress connectAddress(String from, String to) {
       InetSocketAddress address = from.equals(to) ? nodes.get(to) : proxies.get(new Link(from, to));
-      if (address == null) {
-        throw new IllegalArgumentException("there is no link from " + from + " to " + to);
-      }
+      checkArgument(address != null, "there is no link from %s to %s", from, to);
       return address;
     }
   }
@@ -98,10 +98,9 @@ public final class ProxiedLinks implements ClusterLinks {
       long seed)
       throws IOException {
     PeerRouting routing = role.network().peerRouting();
-    if (routing == PeerRouting.DIRECT) {
-      throw new IllegalArgumentException(
-          "links between nodes that connect to each other directly have no proxy");
-    }
+    checkArgument(
+        routing != PeerRouting.DIRECT,
+        "links between nodes that connect to each other directly have no proxy");
     LinkProxies proxies =
         new LinkProxies(ToxiproxyServer.start(seed), host, routing.isTwoWay(), seed);
     try {

@@ -93,14 +93,13 @@ public final class MachineCheck {
             Level.MISSING,
             "Java " + version + " can corrupt memory (JDK-8377811); this is fixed in 25.0.3",
             NodePrograms.JAVA_REMEDY)
-        : new RequirementStatus(Level.OK, "Java " + version, "");
+        : ok("Java " + version);
   }
 
   private static RequirementStatus checkSignals() {
     try {
       ProcessTree.selfTest();
-      return new RequirementStatus(
-          Level.OK, "child processes can be paused, resumed and killed", "");
+      return ok("child processes can be paused, resumed and killed");
     } catch (IOException | RuntimeException e) {
       return new RequirementStatus(
           Level.MISSING,
@@ -114,7 +113,7 @@ public final class MachineCheck {
       Files.createDirectories(directory);
       Path probe = Files.createTempFile(directory, "doctor", ".tmp");
       Files.delete(probe);
-      return new RequirementStatus(Level.OK, directory + " is writable (" + purpose + ")", "");
+      return ok(directory + " is writable (" + purpose + ")");
     } catch (IOException e) {
       return new RequirementStatus(
           Level.MISSING,
@@ -129,7 +128,7 @@ public final class MachineCheck {
     String description =
         String.format(Locale.ROOT, "%,d MB of disk space free for results", free >> 20);
     return free >= MIN_FREE_BYTES
-        ? new RequirementStatus(Level.OK, description, "")
+        ? ok(description)
         : new RequirementStatus(
             Level.MISSING,
             description,
@@ -139,10 +138,7 @@ public final class MachineCheck {
   private static RequirementStatus checkContainerEngine() {
     try {
       Engine engine = Engine.connect();
-      return new RequirementStatus(
-          Level.OK,
-          "container engine found at " + engine.host() + ", version " + engine.version(),
-          "");
+      return ok("container engine found at " + engine.host() + ", version " + engine.version());
     } catch (EnvironmentException e) {
       return new RequirementStatus(Level.OPTIONAL, e.what() + " (--cluster docker)", e.remedy());
     }
@@ -155,15 +151,13 @@ public final class MachineCheck {
                 Level.OPTIONAL,
                 "disk faults are not available (--faults disk)",
                 "they require " + missing))
-        .orElseGet(
-            () -> new RequirementStatus(Level.OK, "disk faults are available (--faults disk)", ""));
+        .orElseGet(() -> ok("disk faults are available (--faults disk)"));
   }
 
   private static RequirementStatus checkLinuxSimulator() {
     try {
       NodePrograms.require().checkHost();
-      return new RequirementStatus(
-          Level.OK, "Linux programs such as etcd can be simulated (--cluster simulated)", "");
+      return ok("Linux programs such as etcd can be simulated (--cluster simulated)");
     } catch (EnvironmentException e) {
       return new RequirementStatus(
           Level.OPTIONAL,
@@ -175,8 +169,7 @@ public final class MachineCheck {
   private static RequirementStatus checkSimulatedImages() {
     try {
       NodePrograms.require().checkContainers();
-      return new RequirementStatus(
-          Level.OK, "images and Compose files can be simulated (--cluster simulated)", "");
+      return ok("images and Compose files can be simulated (--cluster simulated)");
     } catch (EnvironmentException e) {
       return new RequirementStatus(
           Level.OPTIONAL, "images and Compose files cannot be simulated: " + e.what(), e.remedy());
@@ -186,11 +179,15 @@ public final class MachineCheck {
   private static RequirementStatus checkProgram(Program program, String purpose) {
     return program
         .onPath()
-        .map(found -> new RequirementStatus(Level.OK, program.name() + " found at " + found, ""))
+        .map(found -> ok(program.name() + " found at " + found))
         .orElseGet(() ->
             new RequirementStatus(
                 Level.OPTIONAL,
                 program.name() + " is not on PATH (" + purpose + ")",
                 program.remedy()));
+  }
+
+  private static RequirementStatus ok(String description) {
+    return new RequirementStatus(Level.OK, description, "");
   }
 }

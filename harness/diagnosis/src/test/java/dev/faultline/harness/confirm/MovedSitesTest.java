@@ -6,6 +6,7 @@ import dev.faultline.harness.simulation.sites.CallSite;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import dev.faultline.nemeses.SiteCall;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +26,9 @@ class MovedSitesTest {
                 .reversed())
         .map(stack ->
             new SiteCount(
-                CallSite.of(SiteCall.FSYNC, "db", stack), new TreeMap<>(Map.of("n1", 1L))))
+                CallSite.of(SiteCall.FSYNC, "db", stack),
+                new TreeMap<>(Map.of("n1", 1L)),
+                new ArrayList<>()))
         .toList();
   }
 

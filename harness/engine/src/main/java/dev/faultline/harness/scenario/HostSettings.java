@@ -1,5 +1,7 @@
 package dev.faultline.harness.scenario;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Lists;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
@@ -92,9 +94,7 @@ public record HostSettings(
 
   /** Returns {@code name} if it is a valid user name, and throws otherwise. */
   private static String user(String name) {
-    if (!USER_NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("'" + name + "' is not a valid user name");
-    }
+    checkArgument(USER_NAME.matcher(name).matches(), "'%s' is not a valid user name", name);
     return name;
   }
 
@@ -107,13 +107,8 @@ public record HostSettings(
             hosts.addAll(name.contains("/") ? readHostsFile(given.file(name)) : List.of(name)));
     LinkedHashSet<String> seen = new LinkedHashSet<>();
     for (String host : hosts) {
-      if (!HOST.matcher(host).matches()) {
-        throw new IllegalArgumentException("'" + host + "' is not a valid host name or address");
-      }
-      if (!seen.add(host)) {
-        throw new IllegalArgumentException(
-            "'" + host + "' is listed twice; each host runs one node");
-      }
+      checkArgument(HOST.matcher(host).matches(), "'%s' is not a valid host name or address", host);
+      checkArgument(seen.add(host), "'%s' is listed twice; each host runs one node", host);
     }
     return inOrderOfNodes(hosts);
   }
@@ -127,9 +122,7 @@ public record HostSettings(
               .map(line -> line.replaceFirst("#.*", "").strip())
               .filter(line -> !line.isEmpty())
               .toList();
-      if (names.isEmpty()) {
-        throw new IllegalArgumentException(file + " contains no hosts; write one host per line");
-      }
+      checkArgument(!names.isEmpty(), "%s contains no hosts; write one host per line", file);
       return names;
     } catch (NoSuchFileException unused) {
       throw new IllegalArgumentException(TextFile.notFoundMessage(file));

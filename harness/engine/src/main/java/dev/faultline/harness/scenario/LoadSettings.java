@@ -1,5 +1,7 @@
 package dev.faultline.harness.scenario;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientRouting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,24 +98,24 @@ public record LoadSettings(
           CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, UNIQUE_FROM, COMMANDS);
 
   private static int parseFirstUnique(String text) {
-    if (!text.matches("([1-9]\\d{0,8})?")) {
-      throw new IllegalArgumentException("'" + text + "' is not a number between 1 and 999999999");
-    }
+    checkArgument(
+        text.matches("([1-9]\\d{0,8})?"), "'%s' is not a number between 1 and 999999999", text);
     return text.isEmpty() ? FIRST_UNIQUE : Integer.parseInt(text);
   }
 
   private static int parseConcurrency(String text, int nodes) {
     boolean perNode = text.endsWith("n");
     String digits = perNode ? text.substring(0, text.length() - 1) : text;
-    if (!digits.matches("\\d{1,4}")) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a number of clients; write 10, or 2n for two per node");
-    }
+    checkArgument(
+        digits.matches("\\d{1,4}"),
+        "'%s' is not a number of clients; write 10, or 2n for two per node",
+        text);
     int clients = Integer.parseInt(digits) * (perNode ? nodes : 1);
-    if (clients < 1 || clients > MAX_CLIENTS) {
-      throw new IllegalArgumentException(
-          "the number of clients must be between 1 and " + MAX_CLIENTS + ", not " + clients);
-    }
+    checkArgument(
+        clients >= 1 && clients <= MAX_CLIENTS,
+        "the number of clients must be between 1 and %s, not %s",
+        MAX_CLIENTS,
+        clients);
     return clients;
   }
 

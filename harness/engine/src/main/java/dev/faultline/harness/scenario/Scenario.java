@@ -293,7 +293,7 @@ public record Scenario(
     return composed;
   }
 
-  static Optional<String> reasonIf(boolean condition, String reason) {
+  public static Optional<String> reasonIf(boolean condition, String reason) {
     return condition ? Optional.of(reason) : Optional.empty();
   }
 

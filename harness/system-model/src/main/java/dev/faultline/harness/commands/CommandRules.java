@@ -1,5 +1,7 @@
 package dev.faultline.harness.commands;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,9 +39,7 @@ public final class CommandRules {
 
   /** Advances to a later stage. Running commands are not affected. */
   public void enter(Stage next) {
-    if (next.compareTo(stage) < 0) {
-      throw new IllegalArgumentException("stage " + next + " cannot follow stage " + stage);
-    }
+    checkArgument(next.compareTo(stage) >= 0, "stage %s cannot follow stage %s", next, stage);
     stage = next;
   }
 
@@ -93,9 +93,7 @@ public final class CommandRules {
 
   /** Records that {@code command} has started. It must be {@link #startable}. */
   public void markStarted(TestCommand command) {
-    if (!mayStart(command)) {
-      throw new IllegalArgumentException(command + " must not start now");
-    }
+    checkArgument(mayStart(command), "%s must not start now", command);
     everStarted.add(command);
     running.add(command);
   }

@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.setup;
 
+import static dev.faultline.harness.scenario.Scenario.reasonIf;
+
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.TextFile;
@@ -204,10 +206,6 @@ record OptionRule(Reason refusal, Reason warning) {
 
   private static Optional<String> noReason(RunRequest unused) {
     return Optional.empty();
-  }
-
-  private static Optional<String> reasonIf(boolean condition, String text) {
-    return condition ? Optional.of(text) : Optional.empty();
   }
 
   private static boolean planContainsFault(RunRequest run, FaultKind fault) {

@@ -124,7 +124,7 @@ public final class CallSites {
   /** A site under its name, which is kept as text because it is needed for every call. */
   private record NamedSite(String name, SiteCount count, ReachRecorder recorder) {
     NamedSite(CallSite site) {
-      this(new SiteCount(site, new TreeMap<>()));
+      this(new SiteCount(site, new TreeMap<>(), new ArrayList<>()));
     }
 
     private NamedSite(SiteCount count) {

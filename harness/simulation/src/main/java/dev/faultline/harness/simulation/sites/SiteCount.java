@@ -1,6 +1,5 @@
 package dev.faultline.harness.simulation.sites;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -11,11 +10,6 @@ import java.util.SortedMap;
  * @param reaches the situations in which it was called
  */
 public record SiteCount(CallSite site, SortedMap<String, Long> calls, List<SiteReach> reaches) {
-
-  /** Creates a count without situations. */
-  public SiteCount(CallSite site, SortedMap<String, Long> calls) {
-    this(site, calls, new ArrayList<>());
-  }
 
   /** Returns the number of calls on all nodes. */
   public long total() {

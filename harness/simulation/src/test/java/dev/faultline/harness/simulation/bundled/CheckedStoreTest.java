@@ -7,6 +7,7 @@ import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Role;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
+import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.etcd.Command;
 import dev.faultline.raft.etcd.KvStateMachine;
 import io.etcd.jetcd.api.LeaseGrantRequest;
@@ -24,8 +25,10 @@ class CheckedStoreTest {
       new ConsensusStatus(SELF, Role.LEADER, 1, SELF, 0, 0, 0, 0, Configuration.UNKNOWN);
 
   private final SharedMachines machines = new SharedMachines();
-  private final KvStateMachine memory = new KvStateMachine(NodePolicy.SOUND);
-  private final CheckedStore n1 = store("n1", new KvStateMachine(NodePolicy.SOUND));
+  private final KvStateMachine memory =
+      new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
+  private final CheckedStore n1 =
+      store("n1", new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE));
   private final CheckedStore n2 = store("n2", memory);
 
   @Test

@@ -16,6 +16,7 @@ import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Role;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
+import dev.faultline.raft.etcd.AutoCompaction;
 import dev.faultline.raft.etcd.ClusterMembers;
 import dev.faultline.raft.etcd.Command.CommandResult;
 import dev.faultline.raft.etcd.EtcdService;
@@ -320,7 +321,8 @@ class GeneratedResponsesTest {
   /** Commits each proposal at once. */
   private static final class SingleNode implements ConsensusNode<CommandResult> {
     private final NodeId id = new NodeId("n1");
-    private final KvStateMachine machine = new KvStateMachine(NodePolicy.SOUND);
+    private final KvStateMachine machine =
+        new KvStateMachine(NodePolicy.SOUND, AutoCompaction.NEVER, Integer.MAX_VALUE);
     private long index;
 
     EtcdService service() {

@@ -36,7 +36,7 @@ class MessageCodecTest {
       case "send" -> new LogOperation.Send("k", 7);
       case "poll" -> new LogOperation.Poll(new TreeMap<>(Map.of("k", 2L)));
       case "order" -> new NamedOperation.Change("own", Map.of("id", "7"));
-      default -> new NamedOperation.RuleQuery("own", "each order.id exactly once");
+      default -> new NamedOperation.RuleQuery("own", "each order.id exactly once", "");
     };
   }
 

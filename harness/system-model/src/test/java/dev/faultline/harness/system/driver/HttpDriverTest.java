@@ -424,7 +424,8 @@ class HttpDriverTest {
     status = code;
     answer = body;
 
-    Outcome outcome = perform(new NamedOperation.RuleQuery("all", "each order.id exactly once"));
+    Outcome outcome =
+        perform(new NamedOperation.RuleQuery("all", "each order.id exactly once", ""));
 
     assertThat(outcome instanceof Outcome.Ok ok ? JsonWriter.toString(ok.value()) : null)
         .isEqualTo(list);
@@ -433,7 +434,7 @@ class HttpDriverTest {
   @Test
   void aDamagedListIsGarbledButARefusalIsNot() throws Exception {
     file = FILE + "rules: {all: {ask: GET /kv, value: /ids, always: 0}}\n";
-    Operation query = new NamedOperation.RuleQuery("all", "each order.id exactly once");
+    Operation query = new NamedOperation.RuleQuery("all", "each order.id exactly once", "");
     String intact = "{\"ids\":[1,22]}";
     try (ClientFactory clients = clients()) {
       Client client = clients.open("n1").toCompletableFuture().get();

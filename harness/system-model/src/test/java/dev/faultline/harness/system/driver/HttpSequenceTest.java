@@ -301,7 +301,7 @@ class HttpSequenceTest {
 
     assertThat(perform(SHOP, BUY, TOKEN, ORDER, accepted)).isInstanceOf(Outcome.Info.class);
     assertThat(perform(declared, BUY, ORDER, accepted)).isInstanceOf(Outcome.Ok.class);
-    assertThat(perform(declared, new NamedOperation.RuleQuery("paid", "0"), accepted))
+    assertThat(perform(declared, new NamedOperation.RuleQuery("paid", "0", ""), accepted))
         .isInstanceOf(Outcome.Fail.class);
   }
 
@@ -336,7 +336,7 @@ class HttpSequenceTest {
         """;
 
     assertThat(perform(form, BUY, DONE)).isInstanceOf(Outcome.Fail.class);
-    assertThat(perform(form, new NamedOperation.RuleQuery("none", "0"), reply(200, "0")))
+    assertThat(perform(form, new NamedOperation.RuleQuery("none", "0", ""), reply(200, "0")))
         .isInstanceOf(Outcome.Ok.class);
     assertThat(
             perform(

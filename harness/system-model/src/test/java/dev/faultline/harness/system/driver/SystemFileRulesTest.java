@@ -65,20 +65,20 @@ class SystemFileRulesTest {
     try (ClientFactory clients = bank.clients(nodes, Duration.ofSeconds(20))) {
       assertThat(clients.supports()).containsExactlyInAnyOrder(Change.class, RuleQuery.class);
       Client client = clients.open("n1").toCompletableFuture().join();
-      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0"))).isEqualTo(ok("0", "min"));
+      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0", ""))).isEqualTo(ok("0", "min"));
       Change transfer = transfer(1, 2, 4);
       assertThat(invoke(client, transfer)).isEqualTo(new Outcome.Ok(transfer.value(), null));
-      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0"))).isEqualTo(ok("4", "min"));
+      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0", ""))).isEqualTo(ok("4", "min"));
 
       assertThat(invoke(client, transfer(2, 1, 5)))
           .as("the second account has 4, so that the first gets nothing")
           .isInstanceOfSatisfying(
               Outcome.Fail.class, refused -> assertThat(refused.error().definite()).isTrue());
-      assertThat(invoke(client, new RuleQuery("ids", "each open.id exactly once")))
+      assertThat(invoke(client, new RuleQuery("ids", "each open.id exactly once", "")))
           .isInstanceOfSatisfying(
               Outcome.Ok.class,
               ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(1), Json.of(2))));
-      assertThat(invoke(client, new RuleQuery("total", "10"))).isEqualTo(ok("10", "sum"));
+      assertThat(invoke(client, new RuleQuery("total", "10", ""))).isEqualTo(ok("10", "sum"));
     }
   }
 
@@ -107,7 +107,7 @@ class SystemFileRulesTest {
 
       assertThat(invoke(client, new Change("note", Map.of())))
           .isEqualTo(new Outcome.Ok(new Json.Obj(Map.of("id", Json.of("it's"))), null));
-      assertThat(((Outcome.Ok) invoke(client, new RuleQuery("kept", "x"))).value())
+      assertThat(((Outcome.Ok) invoke(client, new RuleQuery("kept", "x", ""))).value())
           .isEqualTo(Json.of("it's"));
     }
   }
@@ -192,7 +192,7 @@ class SystemFileRulesTest {
   void rulesAreTheDefaultWorkload() throws Exception {
     Workload workload = read(BANK).rules().orElseThrow();
     assertThat(workload.functions()).containsExactly("transfer", "expect");
-    assertThat(workload.probe()).contains(new RuleQuery("no-debts", ">= 0"));
+    assertThat(workload.probe()).contains(new RuleQuery("no-debts", ">= 0", ""));
     Path file = directory.resolve("bank.yaml");
     assertThat(run(file, "workload")).isEqualTo("rules");
     Files.writeString(file, BANK + "run: {nodes: 1, workload: register}\n");

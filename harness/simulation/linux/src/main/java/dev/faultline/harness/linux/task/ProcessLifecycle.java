@@ -347,7 +347,7 @@ public final class ProcessLifecycle {
           return other;
         }
         if (other > 0) {
-          each.tracee.resumeWithoutWaiting();
+          each.tracee.resumeWithoutWaiting(Tracee.Until.SECCOMP);
         }
       }
       Thread.onSpinWait();
@@ -484,7 +484,7 @@ public final class ProcessLifecycle {
     }
     RobustList.release(thread, kernel.futexes());
     if (thread.tracee.tid() == process.hostPid()) {
-      thread.tracee.resumeWithoutWaiting();
+      thread.tracee.resumeWithoutWaiting(Tracee.Until.SECCOMP);
       awaitZombieLeader(thread.tracee.tid());
     } else {
       thread.tracee.runToExit();

@@ -234,10 +234,6 @@ public final class Tracee {
     }
   }
 
-  public void resumeWithoutWaiting() {
-    resumeWithoutWaiting(Until.SECCOMP);
-  }
-
   public void resumeWithoutWaiting(Until until) {
     ptrace(until.request, 0);
   }
