@@ -49,7 +49,6 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
 
   @Command(
       name = "generate",
-      mixinStandardHelpOptions = true,
       description = {
         "Generate a register history in NDJSON for benchmarking 'check'.",
         "It is linearizable by construction, or has one stale read."

@@ -35,7 +35,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** The bug benchmark: measures how soon default hunts report known bugs of unmodified programs. */
 @Command(
     name = "bugs",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how soon hunts report the bugs in harness/lab/bugs.",
       "By default, runs the quick tier: one seed, and at most 20 CPU minutes for each column."

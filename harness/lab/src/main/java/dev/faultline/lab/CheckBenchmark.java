@@ -40,7 +40,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "check",
-    mixinStandardHelpOptions = true,
     description = {
       "Benchmark the linearizability checker on generated histories or on files.",
       "Generated histories have known verdicts. Files are checked repeatedly to warm up the JVM."

@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "command",
-    mixinStandardHelpOptions = true,
     description = {
       "Compare the elapsed time and memory of 'check' with another tool's.",
       "Includes startup and reading. Both must accept each file with exit code 0. Requires GNU time."

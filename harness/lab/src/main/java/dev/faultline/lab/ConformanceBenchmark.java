@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 /** Runs the installed test suites of CPython and Go, both natively and in the Linux simulator. */
 @Command(
     name = "conformance",
-    mixinStandardHelpOptions = true,
     description = {
       "Count the tests of CPython and Go that pass natively, and also in the Linux simulator.",
       "On Debian, install libpython3.N-testsuite, golang-go and iproute2."

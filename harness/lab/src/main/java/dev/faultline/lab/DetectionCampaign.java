@@ -41,7 +41,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "detection",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how often runs detect each injected bug of the bundled server.",
       "The runs use default options, so the table shows what a first run would find."

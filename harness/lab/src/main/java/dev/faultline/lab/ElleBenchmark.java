@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "elle",
-    mixinStandardHelpOptions = true,
     description =
         "Benchmark the transaction checker: transactions read and checked per CPU second.")
 final class ElleBenchmark extends LabCommand {

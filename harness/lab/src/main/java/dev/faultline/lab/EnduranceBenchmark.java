@@ -34,7 +34,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "endurance",
-    mixinStandardHelpOptions = true,
     description = {
       "Track the memory, file descriptors and files of the bundled server under sustained load.",
       "All of them should stay flat after the first minutes."

@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 /** Measures the throughput of whole hunts, including the start of their JVMs. */
 @Command(
     name = "hunt",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure a hunt's runs per minute, by number of workers and against another checkout.",
       "Times are elapsed, so the machine must be idle."

@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "linux",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how much faster than real time Linux programs are simulated.",
       "Counts the CPU time of the programs and of Faultline. No faults are injected, not even"

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "planted",
-    mixinStandardHelpOptions = true,
     description = {
       "Plant bugs of other Raft servers in the bundled server, and measure how soon hunts find"
           + " them.",

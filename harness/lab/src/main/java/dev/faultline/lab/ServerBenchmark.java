@@ -36,7 +36,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "server",
-    mixinStandardHelpOptions = true,
     description = {
       "Compare the throughput of puts and linearizable gets of the bundled server and etcd.",
       "Both are measured cold and warm, with 1 and 64 clients. etcd must be installed.",

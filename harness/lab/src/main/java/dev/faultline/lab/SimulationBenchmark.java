@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "simulation",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how much faster than real time the bundled server is simulated.",
       "Runs have five nodes, faults and checkers, and last from ten seconds to ten minutes."

@@ -11,7 +11,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "soundness",
-    mixinStandardHelpOptions = true,
     description =
         "Check for false alarms: a correct system must stay VALID under every kind of fault.")
 final class SoundnessCampaign extends EvidenceCampaign {

@@ -21,7 +21,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "unmodified",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure the cost of simulating unmodified Java servers.",
       "The first runs load and compile the servers' classes; later runs reuse them."

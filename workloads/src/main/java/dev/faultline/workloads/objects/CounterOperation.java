@@ -22,11 +22,6 @@ public sealed interface CounterOperation extends ObjectOperation {
     }
 
     @Override
-    public boolean isReadOnly() {
-      return false;
-    }
-
-    @Override
     public Effect on(Map<String, String> texts) {
       long sum = StoredObjects.parseNumberOrZero(texts.getOrDefault(key, "")) + delta;
       return new Effect.Changed(Map.of(key, Long.toString(sum)), value());

@@ -16,11 +16,6 @@ public record GenerateId(String key) implements ObjectOperation {
   }
 
   @Override
-  public boolean isReadOnly() {
-    return false;
-  }
-
-  @Override
   public Effect on(Map<String, String> texts) {
     long id = StoredObjects.parseNumberOrZero(texts.getOrDefault(key, "")) + 1;
     return new Effect.Changed(Map.of(key, Long.toString(id)), Json.of(id));

@@ -33,11 +33,6 @@ public sealed interface ListOperation extends ObjectOperation {
     }
 
     @Override
-    public boolean isReadOnly() {
-      return false;
-    }
-
-    @Override
     public Effect on(Map<String, String> texts) {
       String stored = texts.getOrDefault(key, "");
       return new Effect.Changed(

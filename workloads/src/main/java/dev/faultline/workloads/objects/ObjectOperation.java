@@ -29,4 +29,9 @@ public interface ObjectOperation extends StoredOperation {
         List.of(key),
         valuesByKey -> effect.apply(valuesByKey.getOrDefault(key, "")));
   }
+
+  @Override
+  default boolean isReadOnly() {
+    return false;
+  }
 }

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "merge",
-    mixinStandardHelpOptions = true,
     description = {
       "Merge the shards of a campaign that was split with --shard.",
       "Only the shards' files are needed. The exit code is that of the whole campaign."

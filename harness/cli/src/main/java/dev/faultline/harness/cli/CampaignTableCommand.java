@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "table",
-    mixinStandardHelpOptions = true,
     description = {
       "Print a campaign's verdicts as a Markdown table.",
       "The table has a row for each system and a column for each workload."

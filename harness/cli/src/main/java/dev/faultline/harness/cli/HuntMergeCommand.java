@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "merge",
-    mixinStandardHelpOptions = true,
     description = {
       "Merge the shards of a hunt that was split with --shard.",
       "Only the shards' directories are needed. The shortest run of each kind of finding is copied, or else reproduced if the system is on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing, is unfinished or tested another build."

@@ -221,12 +221,7 @@ public final class Main {
     root.versionProvider(
         () -> new String[] {"faultline " + RunMetadata.VERSION + " on Java " + Runtime.version()});
 
-    root.subcommands()
-        .values()
-        .forEach(sub ->
-            sub.getCommandSpec()
-                .mixinStandardHelpOptions(true)
-                .versionProvider(root.versionProvider()));
+    addHelpOptionsToSubcommands(root);
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     CommandHelp.install(commandLine);
     commandLine.setParameterExceptionHandler((error, unused) -> reportError(error));
@@ -270,5 +265,12 @@ public final class Main {
         .lines()
         .flatMap(line -> ScreenText.fold(line, RunOutput.columns()).stream())
         .forEach(err::println);
+  }
+
+  private static void addHelpOptionsToSubcommands(CommandSpec parent) {
+    for (CommandLine sub : parent.subcommands().values()) {
+      sub.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(parent.versionProvider());
+      addHelpOptionsToSubcommands(sub.getCommandSpec());
+    }
   }
 }

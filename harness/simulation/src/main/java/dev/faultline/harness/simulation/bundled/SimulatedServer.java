@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.bundled;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
@@ -129,9 +130,7 @@ final class SimulatedServer {
 
   /** Returns the peer URLs of {@code nodes}, by node name. */
   static Map<String, List<String>> peerUrls(Collection<String> nodes) {
-    Map<String, List<String>> urls = new TreeMap<>();
-    nodes.forEach(node -> urls.put(node, List.of(peerUrl(node))));
-    return urls;
+    return new TreeMap<>(Maps.toMap(nodes, node -> List.of(peerUrl(node))));
   }
 
   static EtcdMembership.Caller membershipCaller(

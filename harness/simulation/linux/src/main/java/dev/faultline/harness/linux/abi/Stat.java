@@ -22,10 +22,8 @@ public final class Stat {
   public static final int SIZEOF_STAT = 144;
   public static final int ST_DEV = 0;
   public static final int ST_INO = 8;
-  public static final int ST_NLINK = 16;
   public static final int ST_MODE = 24;
   public static final int ST_SIZE = 48;
-  public static final int ST_BLKSIZE = 56;
 
   // Masks of statx(2).
   public static final int STATX_BASIC_STATS = 0x7ff;

@@ -14,7 +14,6 @@ public final class Uio {
 
   // Size and member offsets of struct iovec.
   public static final int SIZEOF_IOVEC = 16;
-  public static final int IOV_LEN = 8;
 
   private Uio() {}
 }

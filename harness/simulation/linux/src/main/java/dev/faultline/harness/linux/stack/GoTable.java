@@ -3,6 +3,7 @@ package dev.faultline.harness.linux.stack;
 import static dev.faultline.harness.linux.abi.Elf.PF_W;
 import static dev.faultline.harness.linux.abi.Elf.PT_LOAD;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.linux.stack.ElfFile.Segment;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.nio.ByteBuffer;
@@ -182,12 +183,8 @@ final class GoTable {
         || file.bytes().getInt(offset + 4) != AMD64_HEADER) {
       return null;
     }
-    for (Format format : Format.values()) {
-      if (file.bytes().getInt(offset) == format.magic) {
-        return format;
-      }
-    }
-    return null;
+    int magic = file.bytes().getInt(offset);
+    return Iterables.find(List.of(Format.values()), format -> format.magic == magic, null);
   }
 
   /** Returns whether a pointer to the table is followed by a slice that lies just after it. */

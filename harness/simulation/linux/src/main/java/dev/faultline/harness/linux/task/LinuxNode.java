@@ -215,12 +215,8 @@ public final class LinuxNode implements DescriptorOwner {
 
   /** Returns the real user id of a process, which may have exited, or 0 if there is none. */
   public int userOf(int pid) {
-    for (LinuxProcess each : processes) {
-      if (each.pid() == pid) {
-        return each.credentials().user().real();
-      }
-    }
-    return 0;
+    LinuxProcess found = Iterables.find(processes, each -> each.pid() == pid, null);
+    return found == null ? 0 : found.credentials().user().real();
   }
 
   /** Allocates a virtual process or thread id. */
@@ -269,12 +265,8 @@ public final class LinuxNode implements DescriptorOwner {
 
   /** Translates a host pid to a virtual pid. Returns 0 if the process is not on this node. */
   public int virtualPid(int hostPid) {
-    for (LinuxProcess each : processes) {
-      if (each.hostPid() == hostPid) {
-        return each.pid();
-      }
-    }
-    return 0;
+    LinuxProcess found = Iterables.find(processes, each -> each.hostPid() == hostPid, null);
+    return found == null ? 0 : found.pid();
   }
 
   /** Returns whether all processes are being killed. Parents are then not notified of exits. */

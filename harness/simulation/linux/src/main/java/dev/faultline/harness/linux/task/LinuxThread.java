@@ -6,6 +6,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
 import dev.faultline.harness.linux.fs.TrackedCalls;
@@ -551,12 +552,8 @@ public final class LinuxThread implements Call {
     if (!isDeadlineExtended) {
       return endNanos;
     }
-    for (LinuxThread each : process.threads()) {
-      if (each.needsSysmon()) {
-        return endNanos + SHORT_SLACK_NANOS;
-      }
-    }
-    return endNanos + maxSlackNanos;
+    boolean needsSysmon = Iterables.any(process.threads(), LinuxThread::needsSysmon);
+    return endNanos + (needsSysmon ? SHORT_SLACK_NANOS : maxSlackNanos);
   }
 
   /**
