@@ -1,5 +1,6 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
@@ -23,9 +24,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -58,6 +62,7 @@ public final class Confirmation {
   /** The first run of the new build that makes the verdict UNKNOWN. */
   private Optional<RunOutcome> unknownExample = Optional.empty();
 
+  private final Set<FindingKind> oldKinds = new LinkedHashSet<>();
   private List<Retest> retests = List.of();
   private Optional<Retest> failedRetest = Optional.empty();
 
@@ -95,6 +100,7 @@ public final class Confirmation {
   /** Adds the original failure, whose faults must take effect. It does not count as a run. */
   public void addOriginal(RunOutcome original) {
     evidence.addTrigger(original);
+    oldKinds.addAll(FindingKinds.allIn(original.results()));
   }
 
   /** Lets these runs count against the fix too. */
@@ -283,20 +289,22 @@ public final class Confirmation {
 
     /** The old build makes no retests, so only the finding itself can be blamed on the new one. */
     private boolean counts(Build build, RunOutcome outcome) {
-      return !retestsByBuild.containsKey(build) || finding.isIn(outcome.results());
+      Retest retest = retestsByBuild.get(build);
+      return retest == null || (!retest.hasOtherWorkload() && finding.isIn(outcome.results()));
     }
 
-    private Optional<Retest> retestWithOtherWorkload(Build build) {
-      return Optional.ofNullable(retestsByBuild.get(build)).filter(Retest::hasOtherWorkload);
+    /** Any other failure of a retest prevents a confirmation, unless the old build has it too. */
+    private boolean raisesDoubt(Build build, RunOutcome outcome) {
+      return outcome.verdict() instanceof Verdict.Invalid
+          ? Objects.requireNonNull(retestsByBuild.get(build)).hasOtherWorkload()
+              || !oldKinds.containsAll(FindingKinds.allIn(outcome.results()))
+          : RunProperties.of(outcome.results()).has(Cause.UNAVAILABLE);
     }
 
     @Override
     public boolean shouldRetain(Build build, RunOutcome outcome) {
-      if (retestWithOtherWorkload(build).isPresent()) {
-        return outcome.verdict() instanceof Verdict.Invalid && unknownExample.isEmpty();
-      }
       if (!counts(build, outcome)) {
-        return false;
+        return raisesDoubt(build, outcome) && unknownExample.isEmpty();
       }
       if (outcome.verdict() instanceof Verdict.Unknown) {
         return build.isNewBuild
@@ -310,19 +318,24 @@ public final class Confirmation {
 
     @Override
     public void record(Build build, RunOutcome outcome) {
-      Optional<Retest> other = retestWithOtherWorkload(build);
-      if (other.isEmpty()) {
-        recordWithSameWorkload(build, outcome);
-      } else if (outcome.verdict() instanceof Verdict.Invalid) {
+      if (!build.isNewBuild) {
+        oldKinds.addAll(FindingKinds.allIn(outcome.results()));
+      }
+      if (counts(build, outcome)) {
+        count(build, outcome);
+      } else if (raisesDoubt(build, outcome)) {
         unknownExample = unknownExample.or(() -> Optional.of(outcome));
         evidence.addMisbehavior(
-            "a run %s fails; 'explain' shows whether the cause is the same"
-                .formatted(other.get().description()));
+            "a run failed %s; 'explain' shows whether the cause is the same"
+                .formatted(
+                    Objects.requireNonNull(retestsByBuild.get(build))
+                        .description()
+                        .split(";", 2)[0]));
       }
       updateRatesAndReportProgress(build);
     }
 
-    private void recordWithSameWorkload(Build build, RunOutcome outcome) {
+    private void count(Build build, RunOutcome outcome) {
       if (shouldRetain(build, outcome)) {
         if (outcome.verdict() instanceof Verdict.Unknown) {
           unknownExample = Optional.of(outcome);
@@ -330,11 +343,9 @@ public final class Confirmation {
           examples.add(outcome);
         }
       }
-      if (counts(build, outcome)) {
-        evidence.add(outcome, build.isNewBuild);
-        if (rates.newBuild().failed() == 0 && retestsByBuild.containsKey(build)) {
-          failedRetest = Optional.of(retestsByBuild.get(build));
-        }
+      evidence.add(outcome, build.isNewBuild);
+      if (rates.newBuild().failed() == 0 && retestsByBuild.containsKey(build)) {
+        failedRetest = Optional.of(retestsByBuild.get(build));
       }
     }
 
