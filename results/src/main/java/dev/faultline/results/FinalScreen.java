@@ -297,11 +297,10 @@ final class FinalScreen {
                     .formatted(
                         NumberText.count(rate.achieved()), NumberText.count(rate.planned()))));
     Long recovery = run.measurements().recoveryNanos();
+    String since = run.faults().isEmpty() ? "the main phase" : "all faults were healed";
     screen.text(
         "recovery",
-        recovery == null
-            ? "not observed"
-            : Times.duration(recovery) + " after all faults were healed");
+        recovery == null ? "not observed" : Times.duration(recovery) + " after " + since);
     StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)

@@ -22,6 +22,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.ExitCause;
+import dev.faultline.checkers.service.ClientErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -260,7 +262,13 @@ public final class RecoveryChecker implements Checker {
   /** From outside, a cluster that is too slow for its load looks like one that is stuck. */
   private static List<String> slownessAdvice(History history, Phase heal, Phase waitEndingPhase) {
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, heal.event(), waitEndingPhase.event());
-    return 2 * writes.info() > writes.total()
+    long timeouts =
+        IntStream.range(heal.event(), waitEndingPhase.event())
+            .filter(event -> OutcomeCounts.isWrite(history, event))
+            .mapToObj(history::error)
+            .filter(error -> error != null && ClientErrors.isTimeout(error))
+            .count();
+    return 2 * timeouts > writes.total()
         ? List.of("To rule out mere slowness, raise --timeout or lower --rate.")
         : List.of();
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.regex.Pattern;
 
-/** Tells the errors that arise in a client from the responses of a node. */
+/** Distinguishes the errors that arise in a client from the responses of a node. */
 public final class ClientErrors {
 
   /** The error code of an operation that ended because of a bug in its client. */
@@ -39,6 +39,8 @@ public final class ClientErrors {
           "time-?out|connect|socket|eof|closed|deadline|no-answer|no-client|not-sent|unavailable|^08",
           Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern TIMEOUT = Pattern.compile("(?i)time-?out|deadline|no-answer|504");
+
   private ClientErrors() {}
 
   /**
@@ -55,6 +57,11 @@ public final class ClientErrors {
   /** Returns whether {@code error} came from a node, so that the connection to it works. */
   public static boolean isResponse(OperationError error) {
     return !NO_RESPONSE.matcher(error.code()).find() && !isDefect(error.code());
+  }
+
+  /** Returns whether {@code error} means that a client or a server gave up waiting. */
+  public static boolean isTimeout(OperationError error) {
+    return TIMEOUT.matcher(error.code()).find();
   }
 
   /** Returns whether {@code error} means that the node did not respond to a working client. */
