@@ -4,6 +4,7 @@ import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +52,21 @@ public record Attempt(
         completedNanos);
   }
 
-  static boolean isReadOnly(String kind) {
+  /** Returns an attempt that a follow-up has made. */
+  public static Attempt retry(
+      String f,
+      @Nullable String key,
+      Json value,
+      String node,
+      long invokedNanos,
+      @Nullable OperationError error,
+      long completedNanos) {
+    Event request =
+        new Event(invokedNanos, Event.NEMESIS, EventType.INVOKE, f, key, value, node, null, null);
+    return of(request, Json.NULL, error, completedNanos);
+  }
+
+  boolean isReadOnly() {
     return READ_ONLY_KINDS.contains(kind) || Observations.isRead(kind);
   }
 
@@ -76,7 +92,7 @@ public record Attempt(
   }
 
   /** A failed comparison does not show whether a matching one would succeed. */
-  boolean isFailedComparison() {
+  public boolean isFailedComparison() {
     return code().equals(OperationError.COMPARE_FAILED);
   }
 
@@ -86,6 +102,10 @@ public record Attempt(
 
   boolean foundLockHeld() {
     return code().equals(LockFunctions.TAKEN);
+  }
+
+  boolean blamesClient() {
+    return error != null && ClientErrors.blamesClient(error);
   }
 
   /** Returns whether the node did not respond, although the client worked. */
@@ -102,15 +122,25 @@ public record Attempt(
     return isTransaction() ? stepKeys(invocation, true) : listOf(invocation.key());
   }
 
-  /** Returns its arguments other than keys, each as {@code name=value}. */
-  List<String> values() {
-    List<String> values = new ArrayList<>();
-    if (invocation.value() instanceof Json.Obj(Map<String, Json> members)) {
-      members.forEach((name, value) -> values.add(name + "=" + JsonWriter.toString(value)));
-    } else if (!isTransaction() && !invocation.value().equals(Json.NULL)) {
-      values.add("value=" + JsonWriter.toString(invocation.value()));
-    }
-    return values;
+  List<String> keyTraits() {
+    return keys().stream().map(key -> "of " + key).toList();
+  }
+
+  List<String> valueTraits() {
+    Json value = isTransaction() ? Json.NULL : invocation.value();
+    Map<String, Json> arguments =
+        value instanceof Json.Obj named ? named.members() : Map.of("value", value);
+    return arguments.entrySet().stream()
+        .filter(each -> !each.getValue().equals(Json.NULL))
+        .map(each -> "with " + each.getKey() + "=" + JsonWriter.toString(each.getValue()))
+        .toList();
+  }
+
+  /** Returns the {@linkplain Subject#trait traits} of its keys, its values and its node. */
+  List<String> traits() {
+    return Stream.of(keyTraits(), valueTraits(), List.of("through " + node))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Returns the keys in the steps of {@code invocation}, or else its own key. */

@@ -1,87 +1,143 @@
 package dev.faultline.checkers.service;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/**
- * An interval in which a {@link Subject} had no success. It counts only the failures that no fault
- * overlapped. Not thread-safe.
- */
+/** An interval in which a {@link Subject} had failures and no success. Not thread-safe. */
 public final class Gap {
-  /** Elections and pauses for garbage collection are shorter. */
-  static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
+  /** So much unexcused time is an outage. Elections and garbage collections are shorter. */
+  public static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
 
   /** A system may still react to a fault for this long, even though it has served again. */
-  private static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
+  public static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
-  /** A longer time between two failures shows nothing: the machine may have been suspended. */
+  /** Gaps with a lower {@linkplain #probabilityOf probability} are unlikely to be load shedding. */
+  public static final double SUSPICIOUS_PROBABILITY = 1e-4;
+
+  // Gaps of at least a second add up if they lie within a minute.
+  private static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long SERIES_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** A longer time between two failures is no evidence: the machine may have been suspended. */
   private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
 
   final Subject subject;
+
+  /** When its first failed request was sent. */
   final long startNanos;
+
   int failures;
-  Attempt lastFailure;
 
-  /** The time for which it failed before the next fault; 0 if it began during a recovery. */
-  long unexcusedNanos;
+  /** The failures of requests that a follow-up sent again. */
+  int retries;
 
-  /** Whether the run has recorded that its environment does not explain the outage. */
-  boolean isConfirmed;
+  /** The failures that no fault overlapped. They alone are evidence against the system. */
+  int evidence;
 
-  boolean wasRestarted;
+  /** Whether it consists of timeouts that began soon after a fault. */
+  boolean mayBeBacklog = true;
 
-  private final boolean isSpontaneous;
-
-  /** The time of the last success before the gap. */
+  private final Set<String> sharedTraits;
   private final long servedNanos;
+  private final @Nullable Gap previous;
+  private Attempt lastFailure;
+  private long firstEvidenceNanos;
+  private long lastEvidenceNanos;
+  private long unexcusedNanos;
+  private boolean isSpontaneous;
 
-  /**
-   * The time until which the last fault excuses failures, although the subject had served again.
-   */
-  private final long settledNanos;
-
-  Gap(
-      Subject subject,
-      Attempt firstFailure,
-      boolean isSpontaneous,
-      long servedNanos,
-      long disturbedUntilNanos) {
+  Gap(Subject subject, Attempt firstFailure, long servedNanos, @Nullable Gap previous) {
     this.subject = subject;
     this.startNanos = firstFailure.invokedNanos();
+    this.sharedTraits = new LinkedHashSet<>(firstFailure.traits());
     this.lastFailure = firstFailure;
-    this.isSpontaneous = isSpontaneous;
     this.servedNanos = servedNanos;
-    this.settledNanos = disturbedUntilNanos + SETTLING_NANOS;
+    this.previous = previous;
   }
 
-  void add(Attempt failure, boolean isUnexcused) {
-    // Requests that queued up during a fault can delay later ones for as long as the load lasts.
-    boolean mayBeBacklog = failure.isUnanswered() && servedNanos < settledNanos;
-    if (isUnexcused && isSpontaneous && !mayBeBacklog && failure.completedNanos() > settledNanos) {
-      long sinceNanos = Math.max(lastFailure.completedNanos(), settledNanos);
-      unexcusedNanos += Math.min(MAX_STEP_NANOS, failure.completedNanos() - sinceNanos);
-    }
+  void add(Attempt failure) {
     failures++;
-    lastFailure = failure;
+    retries += failure.invocation().isNemesis() ? 1 : 0;
+    sharedTraits.retainAll(failure.traits());
+    lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
+  }
+
+  /**
+   * Notes that no fault overlapped {@code failure}. Unless it is excused, the time since the
+   * previous such failure counts, provided that the subject had recovered from the last fault.
+   */
+  void addEvidence(Attempt failure, long faultEndNanos, boolean isExcused) {
+    long nowNanos = failure.completedNanos();
+    long settledNanos = faultEndNanos + SETTLING_TIME.toNanos();
+    // Before the first fault, a late answer cannot come from a fault's backlog.
+    boolean hasRecovered =
+        servedNanos > faultEndNanos
+            || (faultEndNanos == ServiceView.NEVER && subject.successes > 0);
+    if (evidence++ == 0) {
+      firstEvidenceNanos = failure.invokedNanos();
+      isSpontaneous = hasRecovered;
+    } else if (hasRecovered && !isExcused) {
+      unexcusedNanos +=
+          Math.clamp(nowNanos - Math.max(lastEvidenceNanos, settledNanos), 0, MAX_STEP_NANOS);
+      mayBeBacklog &= failure.isUnanswered() && servedNanos < settledNanos;
+    }
+    lastEvidenceNanos = nowNanos;
+  }
+
+  boolean isOpen() {
+    return subject.gap == this;
+  }
+
+  boolean isInterruption() {
+    return unexcusedNanos >= MIN_INTERRUPTION_NANOS;
+  }
+
+  /** Returns this gap, followed by the earlier ones of its subject that add up with it. */
+  List<Gap> series() {
+    List<Gap> series = new ArrayList<>(List.of(this));
+    for (Gap gap = isSuspicious() ? previous : null;
+        gap != null && startNanos - gap.startNanos < SERIES_NANOS;
+        gap = gap.previous) {
+      if (gap.isSuspicious()) {
+        series.add(gap);
+      }
+    }
+    return series;
+  }
+
+  private boolean isSuspicious() {
+    return probabilityOf(List.of(this)) < SUSPICIOUS_PROBABILITY;
   }
 
   boolean isOutage() {
-    return unexcusedNanos >= MIN_OUTAGE.toNanos();
+    return isInterruption()
+        && series().stream().mapToLong(gap -> gap.unexcusedNanos).sum() >= MIN_OUTAGE.toNanos();
   }
 
-  boolean overlaps(Gap other) {
-    return startNanos <= other.lastFailure.completedNanos()
-        && other.startNanos <= lastFailure.completedNanos();
+  /** Returns the failure that was sent last. */
+  public Attempt lastFailure() {
+    return lastFailure;
   }
 
-  /** Returns whether the subject had served after the last fault, so that it is not recovering. */
+  /** Returns whether the successes since {@code nanos} show that what failed works again. */
+  public boolean isClosedSince(long nanos) {
+    return subject.isArgument()
+        ? subject.lastSuccessNanos >= nanos
+        : subject.kind.worksSince(nanos);
+  }
+
+  /** Returns whether it closes only after many successes in a row through one node. */
+  public boolean needsStreak() {
+    return !subject.isArgument() && subject.kind.all.gap != null;
+  }
+
+  /** Returns whether it began after the subject had recovered from the last fault. */
   public boolean isSpontaneous() {
     return isSpontaneous;
-  }
-
-  /** Returns whether its node has restarted since it began. */
-  public boolean wasRestarted() {
-    return wasRestarted;
   }
 
   /** Returns whether a request has failed since {@code nanos}. */
@@ -89,20 +145,21 @@ public final class Gap {
     return lastFailure.completedNanos() >= nanos;
   }
 
-  /** Returns whether {@code duration} lies between its first failure and its last. */
+  /** Returns whether its failures outside of faults span {@code duration}. */
   public boolean hasLasted(Duration duration) {
-    return lastFailure.completedNanos() - startNanos >= duration.toNanos();
+    return lastEvidenceNanos - firstEvidenceNanos >= duration.toNanos();
   }
 
   /** Returns the probability that a system which merely sheds load has all these gaps. */
-  public static double chanceOf(List<Gap> gaps) {
+  public static double probabilityOf(List<Gap> gaps) {
     return gaps.stream()
-        .mapToDouble(gap -> StrictMath.pow(gap.subject.failureRateOutside(gap), gap.failures))
+        .mapToDouble(gap -> StrictMath.pow(gap.subject.failureRate(), gap.evidence))
         .reduce(1, (a, b) -> a * b);
   }
 
+  /** Names the traits that all its failures share, as in "write of k1 with value=5 through n1". */
   @Override
   public String toString() {
-    return subject.toString();
+    return (subject.kind.name + " " + String.join(" ", sharedTraits)).strip();
   }
 }

@@ -7,7 +7,6 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.Event;
-import dev.faultline.checkers.stats.OperationProperties;
 import dev.faultline.checkers.stats.Rejections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Hangs {
   private static final int MIN_HANGS = 3;
 
-  /** If some answers are very late, others may be later than any timeout. */
+  /** A node that answers some requests very late may answer others after every timeout. */
   private static final int HANGS_EXCUSED_BY_LATE_ANSWER = 2;
 
   /** An answer within this time is prompt, however fast the earlier ones were. */
@@ -113,12 +112,12 @@ public final class Hangs {
         });
   }
 
-  void add(Attempt attempt, boolean isReadOnly, Waits waits) {
+  void add(Attempt attempt, Waits waits) {
     int process = attempt.invocation().process();
     Long usualNanos = latencyNanosByProcess.remove(process);
     Service service =
         services.computeIfAbsent(
-            new NodeAndAccess(attempt.node(), isReadOnly), unused -> new Service());
+            new NodeAndAccess(attempt.node(), attempt.isReadOnly()), unused -> new Service());
     service.requests++;
     if (attempt.isUnanswered()
         && attempt.latencyNanos() > shortTimeoutNanos / 2
@@ -141,7 +140,7 @@ public final class Hangs {
         && lasted(attempt, shortTimeoutNanos)) {
       // The short timeout leaves too little time to see whether a transaction's keys are free.
       boolean canExcuse = followUp != null || !attempt.isTransaction();
-      // Without an earlier answer, the connection may date from a fault.
+      // If the client has had no answer since the last fault, its connection may be broken.
       if (usualNanos == null || (canExcuse && waits.mayHaveWaited(attempt))) {
         lastExcusedNanos = attempt.completedNanos();
       } else if (service.servedNanos > attempt.invokedNanos() + shortTimeoutNanos / 2) {
@@ -241,7 +240,7 @@ public final class Hangs {
     }
     return Optional.of(
         Property.notShown(
-            OperationProperties.afterHealing(confirmed.getLast().kind()),
+            ServiceRule.propertyName(confirmed.getLast().kind()),
             Cause.UNAVAILABLE,
             "requests to %s kept hanging with no fault active; %s got no answer within %s while later ones were served"
                 .formatted(

@@ -1,16 +1,16 @@
 package dev.faultline.checkers.service;
 
+import static java.util.stream.Collectors.toMap;
+
+import dev.faultline.checkers.service.Subject.Scope;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Answers a running test's questions about what is failing now in {@code view}, so that it can wait
- * or send more requests. No verdict depends on these answers. Not thread-safe.
+ * Reports to a running test what is failing now in {@code view}, so that it can wait or send more
+ * requests. No verdict depends on these answers. Not thread-safe.
  */
 public record OpenIntervals(ServiceView view) {
   /** A kind with at least one in this many successes can be expected to occur again soon. */
@@ -19,127 +19,81 @@ public record OpenIntervals(ServiceView view) {
   /** A key is broken if it fails this often in a row while its node serves other keys. */
   private static final int MIN_KEY_FAILURES = 5;
 
-  /** So many isolated failures of a kind are a reason to test whether their values matter. */
-  private static final int MIN_ISOLATED_FAILURES = 3;
+  /** So many failures between successes are a reason to test as many of their values. */
+  private static final int TESTED_VALUES = 3;
 
   /** The highest probability of an argument's failures at which the workload continues for it. */
-  private static final double SUSPICIOUS_CHANCE = 0.05;
+  private static final double PROBABILITY_WORTH_TESTING = 0.05;
 
   private static final long KEY_IDLE_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long SLOW_REQUEST_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** Notes that {@code node} restarts. */
-  public void restarting(String node, long nowNanos) {
-    view.disturbedUntil(nowNanos);
-    for (OperationKind kind : view.kinds.values()) {
-      Subject subject = kind.node(node);
-      subject.hasRestartedSinceFailure = true;
-      if (subject.gap != null) {
-        subject.gap.wasRestarted = true;
-      }
-    }
-  }
-
-  /** Returns the gaps of the nodes whose place no other node has taken. */
+  /** Returns the gaps of the nodes that used to serve, and now fail with no fault active. */
   public List<Gap> ofNodes() {
-    return gaps(kinds().flatMap(kind -> kind.nodes.values().stream()))
-        .filter(view::lacksSubstitute)
+    return view.gaps(Scope.NODE)
+        .filter(gap -> gap.subject.successes > 0 && gap.evidence > 0)
         .toList();
   }
 
-  /**
-   * Returns the last failure of each kind that too few nodes have served since {@code nanos}, and
-   * of each argument that had failed suspiciously often by then.
-   */
-  public List<Attempt> underLoad(long nanos) {
+  /** Returns the gaps that more load should close, in a follow-up that began at {@code nanos}. */
+  public Stream<Gap> underLoad(long nanos) {
     return Stream.concat(
-            kinds()
-                .filter(
-                    kind -> kind.isFailing(nanos, kind.servingNodes.count()) || kind.isUnreliable())
-                .map(kind -> kind.all.lastFailure()),
-            gaps(kinds().flatMap(OperationKind::arguments))
-                .filter(gap -> gap.startNanos < nanos && gap.failures > 1)
-                .filter(gap -> Gap.chanceOf(List.of(gap)) < SUSPICIOUS_CHANCE)
-                .map(gap -> gap.lastFailure))
-        .toList();
-  }
-
-  /** Returns the last failure of each kind that may not serve as it did, since {@code nanos}. */
-  public List<Attempt> ofKinds(long nanos) {
-    return kinds()
-        .filter(kind -> kind.isFailing(nanos, view.likelyNodes(kind)) || kind.mustShowStreak())
-        .map(kind -> kind.all.lastFailure())
-        .toList();
+        ofKinds(nanos),
+        view.gaps(Scope.KEY, Scope.VALUE)
+            .filter(gap -> gap.startNanos < nanos && gap.evidence > 1)
+            .filter(gap -> Gap.probabilityOf(List.of(gap)) < PROBABILITY_WORTH_TESTING));
   }
 
   /**
-   * Returns the last failure of each key, and of a few values, that has not succeeded since. Those
-   * with the most and the latest failures are first. The final reads have covered all reads.
+   * Returns the gaps whose last request should be sent again: those of kinds, a few values and all
+   * keys. The final reads have covered the arguments of reads.
    */
-  public List<Attempt> ofArguments() {
-    Stream<Subject> values =
-        kinds()
-            .filter(kind -> kind.isolatedFailures >= MIN_ISOLATED_FAILURES)
-            .flatMap(kind -> failing(kind.values.values().stream()).limit(MIN_ISOLATED_FAILURES));
-    return Stream.concat(values, failing(kinds().flatMap(kind -> kind.keys.values().stream())))
-        .map(Subject::lastFailure)
-        .toList();
+  public Stream<Gap> toRepeat(long nanos) {
+    Stream<Gap> values =
+        view.kinds.values().stream()
+            .filter(kind -> kind.relapses >= TESTED_VALUES)
+            .flatMap(kind -> worstFirst(kind.gaps(), Scope.VALUE).limit(TESTED_VALUES));
+    return Stream.concat(
+        Stream.concat(ofKinds(nanos), values), worstFirst(view.gaps(Scope.KEY), Scope.KEY));
   }
 
-  private static Stream<Subject> failing(Stream<Subject> arguments) {
-    return arguments
-        .filter(argument -> argument.failuresInARow > 0 && !argument.kind.isReadOnly)
+  private Stream<Gap> ofKinds(long nanos) {
+    return view.kinds.values().stream().flatMap(kind -> kind.latestGapSince(nanos).stream());
+  }
+
+  private static Stream<Gap> worstFirst(Stream<Gap> gaps, Scope scope) {
+    return gaps.filter(gap -> gap.subject.scope == scope && !gap.lastFailure().isReadOnly())
         .sorted(
-            Comparator.<Subject>comparingLong(argument -> argument.failuresInARow)
-                .thenComparingLong(argument -> argument.lastFailure().invokedNanos())
+            Comparator.<Gap>comparingInt(gap -> gap.failures)
+                .thenComparingLong(gap -> gap.lastFailure().invokedNanos())
                 .reversed());
   }
 
   /** Returns whether everything that the workload often does has worked since {@code nanos}. */
   public boolean hasServedSince(long nanos) {
-    Map<String, Integer> failuresByKey =
-        gaps(keysFailingSince(nanos))
-            .collect(Collectors.toMap(gap -> gap.subject.name, gap -> gap.failures, Integer::sum));
-    long successes = kinds().mapToLong(kind -> kind.all.successes).sum();
-    return kinds()
-            .noneMatch(kind ->
-                (kind.all.successes * FREQUENT_ONE_IN > successes
-                        && kind.nodesServingSince(nanos) == 0)
-                    || hasFailedSince(kind, nanos))
-        && failuresByKey.values().stream().allMatch(count -> count < MIN_KEY_FAILURES);
-  }
-
-  /**
-   * If another node serves, the failures before a node's restart do not count, because roaming
-   * clients need not return to it.
-   */
-  private static boolean hasFailedSince(OperationKind kind, long nanos) {
-    return kind.isFailing(nanos, kind.servingNodes.count())
-        && kind.all.lastFailure().invokedNanos() >= nanos
-        && (kind.nodesServingSince(nanos) == 0
-            || !kind.failingNodes().allMatch(node -> node.hasRestartedSinceFailure));
+    long successes = view.kinds.values().stream().mapToLong(kind -> kind.all.successes).sum();
+    return view.kinds.values().stream()
+            .filter(kind -> kind.all.successes * FREQUENT_ONE_IN > successes)
+            .allMatch(kind -> kind.subjects().anyMatch(each -> each.lastSuccessNanos >= nanos))
+        && failingSince(nanos, Scope.NODE).noneMatch(gap -> gap.evidence > 0)
+        && failingSince(nanos, Scope.KEY)
+            .collect(toMap(gap -> gap.subject.trait, gap -> gap.evidence, Integer::sum))
+            .values()
+            .stream()
+            .allMatch(count -> count < MIN_KEY_FAILURES);
   }
 
   /** Returns whether a slow request or a key that has just failed may yet turn out to be broken. */
   public boolean isUndecided(long sinceNanos, long nowNanos) {
     return view.pendingByProcess.values().stream()
             .anyMatch(request -> nowNanos - request.timeNanos() > SLOW_REQUEST_NANOS)
-        || keysFailingSince(sinceNanos)
-            .anyMatch(key -> nowNanos - key.lastFailure().completedNanos() < KEY_IDLE_NANOS);
+        || failingSince(sinceNanos, Scope.KEY)
+            .anyMatch(gap -> gap.hasFailedSince(nowNanos - KEY_IDLE_NANOS));
   }
 
-  private Stream<Subject> keysFailingSince(long nanos) {
-    return kinds()
-        .flatMap(kind -> kind.keys.values().stream())
-        .filter(key -> key.failuresInARow > 0 && key.lastSuccessNanos < nanos)
-        .filter(key -> key.lastFailure().invokedNanos() >= nanos);
-  }
-
-  private Stream<OperationKind> kinds() {
-    return view.kinds.values().stream();
-  }
-
-  private static Stream<Gap> gaps(Stream<Subject> subjects) {
-    return subjects.flatMap(subject -> Optional.ofNullable(subject.gap).stream());
+  private Stream<Gap> failingSince(long nanos, Scope scope) {
+    return view.gaps(scope)
+        .filter(gap -> gap.subject.lastSuccessNanos < nanos)
+        .filter(gap -> gap.lastFailure().invokedNanos() >= nanos);
   }
 }

@@ -1,98 +1,122 @@
 package dev.faultline.checkers.service;
 
-import java.util.ArrayList;
+import dev.faultline.checkers.service.Subject.Scope;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The subjects of one kind of operation. Keys and values are tracked once they have failed. */
 final class OperationKind {
   /** The successes in a row that show that a node no longer fails most requests. */
-  static final int RELIABLE_STREAK = 10;
-
-  private static final int SUSPICIOUS_TIMEOUTS = 3;
+  private static final int RELIABLE_STREAK = 10;
 
   final String name;
-  final boolean isReadOnly;
-  final Subject all = new Subject(this, Subject.Scope.ALL, "");
-  final Map<String, Subject> nodes = new LinkedHashMap<>();
-  final Map<String, Subject> keys = new LinkedHashMap<>();
-  final Map<String, Subject> values = new LinkedHashMap<>();
-  final ServingNodes servingNodes = new ServingNodes();
-
-  /** The failures with no fault active that directly followed a success through the same node. */
-  long isolatedFailures;
 
   /**
-   * The timeouts during which a node that was reliable before the faults served a later request.
+   * Its gap opens if a system that was reliable before the faults fails after the recovery. Single
+   * successes do not close it, because they could hide that most requests now fail.
    */
-  int overtakenTimeouts;
+  final Subject all = new Subject(this, Scope.KIND, "", ServiceView.NEVER);
 
-  /** Whether a system that was reliable before the faults has failed since it recovered. */
-  boolean hasRelapsed;
+  final ServingNodes servingNodes = new ServingNodes();
 
-  OperationKind(String name) {
+  /** The unexcused failures that directly followed a success through the same node. */
+  long relapses;
+
+  /** The successes during the gap of {@link #all}. */
+  long successesInGap;
+
+  private final Map<String, Subject> nodes = new LinkedHashMap<>();
+  private final Map<String, Subject> arguments = new LinkedHashMap<>();
+
+  private final Collection<OperationKind> allKinds;
+
+  OperationKind(String name, Collection<OperationKind> allKinds) {
     this.name = name;
-    this.isReadOnly = Attempt.isReadOnly(name);
+    this.allKinds = allKinds;
   }
 
   Subject node(String node) {
-    return nodes.computeIfAbsent(node, unused -> new Subject(this, Subject.Scope.NODE, node));
+    return nodes.computeIfAbsent(
+        node, unused -> new Subject(this, Scope.NODE, "through " + node, ServiceView.NEVER));
   }
 
-  void trackKeys(Attempt failure) {
-    failure
-        .keys()
-        .forEach(key -> keys.computeIfAbsent(key, k -> new Subject(this, Subject.Scope.KEY, k)));
-  }
-
-  void trackValues(Attempt failure) {
-    for (String value : failure.values()) {
-      values.computeIfAbsent(value, unused -> new Subject(this, Subject.Scope.VALUE, value));
-    }
+  /** Starts to track {@code traits}, which are assumed to have worked until {@code nanos}. */
+  void track(Scope scope, List<String> traits, long nanos) {
+    traits.forEach(
+        each -> arguments.computeIfAbsent(each, unused -> new Subject(this, scope, each, nanos)));
   }
 
   /** Returns the tracked keys and values that {@code attempt} has. */
   List<Subject> argumentsOf(Attempt attempt) {
-    List<Subject> subjects = new ArrayList<>();
-    if (!keys.isEmpty()) {
-      attempt.keys().stream().filter(keys::containsKey).map(keys::get).forEach(subjects::add);
-    }
-    if (!values.isEmpty()) {
-      attempt.values().stream().filter(values::containsKey).map(values::get).forEach(subjects::add);
-    }
-    return subjects;
+    return arguments.isEmpty()
+        ? List.of()
+        : attempt.traits().stream().filter(arguments::containsKey).map(arguments::get).toList();
   }
 
-  Stream<Subject> arguments() {
-    return Stream.concat(keys.values().stream(), values.values().stream());
+  void succeeded(Attempt success) {
+    Subject node = node(success.node());
+    node.succeeded(success);
+    argumentsOf(success).forEach(argument -> argument.succeeded(success));
+    all.successes++;
+    all.gap = node.streak >= RELIABLE_STREAK ? null : all.gap;
+    successesInGap = all.gap == null ? 0 : successesInGap + 1;
   }
 
-  /** Returns how many nodes have served a request that was invoked since {@code nanos}. */
-  long nodesServingSince(long nanos) {
-    return nodes.values().stream().filter(node -> node.lastSuccessNanos >= nanos).count();
+  boolean hasReliableNode() {
+    return nodes.values().stream().anyMatch(node -> node.streak >= RELIABLE_STREAK);
   }
 
-  /**
-   * Returns whether attempts fail, and fewer than {@code count} nodes served since {@code nanos}.
-   */
-  boolean isFailing(long nanos, int count) {
-    return (count == 1 ? all.failuresInARow > 0 : failingNodes().findAny().isPresent())
-        && nodesServingSince(nanos) < count;
+  /** Returns whether as many nodes as usual have served a request sent since {@code nanos}. */
+  boolean hasEnoughNodesSince(long nanos) {
+    return nodes.values().stream().filter(node -> node.lastSuccessNanos >= nanos).count()
+        >= servingNodes.count();
   }
 
-  Stream<Subject> failingNodes() {
-    return nodes.values().stream().filter(node -> node.failuresInARow > 0);
+  /** Returns whether enough nodes have served it reliably since {@code nanos}. */
+  boolean worksSince(long nanos) {
+    return hasEnoughNodesSince(nanos) && all.gap == null && nodeGaps().noneMatch(this::isOfPeer);
   }
 
-  /** Returns whether occasional successes may hide that most requests now fail. */
-  boolean isUnreliable() {
-    return hasRelapsed && nodes.values().stream().allMatch(node -> node.streak < RELIABLE_STREAK);
+  /** Returns the gap with the latest failure, unless the kind has worked since {@code nanos}. */
+  Optional<Gap> latestGapSince(long nanos) {
+    // If only a leader serves, its success refutes all earlier failures.
+    boolean hasOneNode = servingNodes.count() == 1;
+    return Stream.concat(nodeGaps(), Stream.ofNullable(all.gap))
+        .max(Comparator.comparingLong(gap -> gap.lastFailure().invokedNanos()))
+        .filter(gap ->
+            !worksSince(hasOneNode ? Math.min(nanos, gap.lastFailure().completedNanos()) : nanos));
   }
 
-  /** The load after the recovery may be too short to meet an intermittent hang again. */
-  boolean mustShowStreak() {
-    return isUnreliable() || overtakenTimeouts >= SUSPICIOUS_TIMEOUTS;
+  /** A kind can be too rare to show that several nodes serve it, as they serve another kind. */
+  private boolean isOfPeer(Gap gap) {
+    return servingNodes.count() == 1
+        && !servingNodes.mayBeFollowerRefusal(gap.lastFailure())
+        && allKinds.stream().anyMatch(kind -> kind.servingNodes.count() > 1);
+  }
+
+  private Stream<Gap> nodeGaps() {
+    return nodes.values().stream().flatMap(node -> Stream.ofNullable(node.gap));
+  }
+
+  Stream<Subject> subjects() {
+    return Stream.concat(
+        Stream.concat(nodes.values().stream(), Stream.of(all)), arguments.values().stream());
+  }
+
+  /** Returns the open gaps, except those of nodes whose place another node has taken. */
+  Stream<Gap> gaps() {
+    return subjects()
+        .map(subject -> subject.gap)
+        .filter(Objects::nonNull)
+        .filter(gap ->
+            gap.subject.scope != Scope.NODE
+                || !hasEnoughNodesSince(gap.startNanos)
+                || (gap.retries > 0 && isOfPeer(gap)));
   }
 }

@@ -1,8 +1,5 @@
 package dev.faultline.checkers.service;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Property;
@@ -10,188 +7,164 @@ import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.service.Subject.Scope;
 import dev.faultline.checkers.stats.FrequentErrors;
-import dev.faultline.checkers.stats.OperationProperties;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Judges the intervals without success that nothing excuses. See the package documentation. */
+/**
+ * Reports a gap that nothing excuses: one that is an {@linkplain Gap#MIN_OUTAGE outage}, or that a
+ * {@link FollowUp} could not close. Random failures must be too unlikely to explain it.
+ */
 public final class ServiceRule {
-  /** The highest probability of a gap that is not put down to chance. A run has many gaps. */
+  /** So many failures of a repeated request need no statistics, because no load explains them. */
+  public static final int MIN_RETRIES = 3;
+
+  /** A gap must be less probable than this. The limit is low because a run has many gaps. */
   private static final double SIGNIFICANCE = 1e-8;
 
-  // Followers that refuse and load shedding can make most attempts of a correct system fail.
-  private static final double MIN_FAILURE_RATE = 0.5;
-  private static final double MAX_FAILURE_RATE = 0.9;
+  private static final int MIN_FAILURES_OF_KIND = 20;
 
-  /** Values that fail by chance succeed again more often than once in this many repeats. */
+  /** Values that fail at random succeed again more often than once in this many repeats. */
   private static final int REPEATS_PER_RECOVERY = 10;
 
-  private final ServiceView view;
+  private ServiceRule() {}
 
-  ServiceRule(ServiceView view) {
-    this.view = view;
-  }
-
-  /** Returns the properties of service that {@code history} fails to show. */
+  /** Returns the property of service that {@code history} fails to show, if any. */
   public static List<Property> judge(History history) {
-    // Each conclusion needs one of these events, which most runs lack.
-    if (IntStream.range(0, history.size())
-        .filter(event -> history.process(event) == Event.NEMESIS)
-        .mapToObj(history::f)
-        .noneMatch(f -> f.equals(ServiceEvents.CALM) || f.equals(ServiceEvents.FOLLOW_UP))) {
+    Deque<FollowUp> followUps = new ArrayDeque<>();
+    boolean hasOutage = false;
+    for (int index = 0; index < history.size(); index++) {
+      if (isNemesis(history, index, ServiceEvents.FOLLOW_UP)) {
+        followUps.add(FollowUp.of(history.event(index)));
+      }
+      hasOutage |= isNemesis(history, index, ServiceEvents.CALM);
+    }
+    if (followUps.isEmpty() && !hasOutage) {
       return List.of();
     }
     ServiceView view = new ServiceView(Long.MAX_VALUE);
-    inOrderOfOccurrence(history).forEach(index -> view.add(history.event(index)));
-    List<Property> lasting = view.lastingFailures();
-    return lasting.isEmpty() ? new ServiceRule(view).judgeOutages().stream().toList() : lasting;
-  }
-
-  /** Returns the indexes of the events. A follow-up is stored only after its first requests. */
-  private static List<Integer> inOrderOfOccurrence(History history) {
-    List<Integer> order = new ArrayList<>();
     for (int index = 0; index < history.size(); index++) {
-      int position = index;
-      if (history.process(index) == Event.NEMESIS
-          && history.f(index).equals(ServiceEvents.FOLLOW_UP)) {
-        long startNanos = ServiceEvents.backdated(history.event(index)).timeNanos();
-        while (position > 0
-            && (history.timeNanos(position - 1) > startNanos
-                || (history.timeNanos(position - 1) == startNanos
-                    && history.type(position - 1) == EventType.INVOKE))) {
-          position--;
-        }
+      Event event = history.event(index);
+      // A follow-up is recorded at its end. It begins after the completions at its start time.
+      long startNanos = followUps.isEmpty() ? Long.MAX_VALUE : followUps.getFirst().startNanos();
+      if (event.timeNanos() > startNanos
+          || (event.timeNanos() == startNanos && event.type() == EventType.INVOKE)) {
+        view.setFollowUp(followUps.remove());
       }
-      order.add(position, index);
+      view.add(event);
+      if (isNemesis(history, index, ServiceEvents.RETRY)) {
+        view.add(ServiceEvents.retryOf(event));
+      } else if (isNemesis(history, index, ServiceEvents.FOLLOW_UP)
+          && judgeFollowUp(view).isPresent()) {
+        break;
+      }
     }
-    return order;
+    return judgeFollowUp(view).or(() -> judgeOutages(view)).stream().toList();
   }
 
-  /** Reports the first outage whose failures are too many for chance. */
-  private Optional<Property> judgeOutages() {
-    return view.outages.stream()
-        .filter(gap -> gap.isConfirmed && Gap.chanceOf(withSimultaneous(gap)) < SIGNIFICANCE)
+  private static Optional<Property> judgeOutages(ServiceView view) {
+    List<Gap> outages = view.outages.stream().filter(Gap::isOutage).toList();
+    return outages.stream()
+        .filter(gap -> gap.series().size() > 1 || isSignificant(gap, outages))
         .findFirst()
-        .map(gap -> report(gap.subject.kind.name + " succeeds without faults", gap));
+        .map(gap -> report(gap.series()));
   }
 
-  /** A silent node causes few failures of each kind, so the outages of nodes add up. */
-  private List<Gap> withSimultaneous(Gap gap) {
-    return gap.subject.scope == Subject.Scope.NODE
-        ? view.outages.stream()
-            .filter(other -> other.subject.scope == Subject.Scope.NODE && gap.overlaps(other))
-            .toList()
-        : List.of(gap);
+  private static boolean isNemesis(History history, int index, String function) {
+    return history.process(index) == Event.NEMESIS && history.f(index).equals(function);
   }
 
-  /** Reports what the current follow-up has not seen succeed. */
-  List<Property> judgeFollowUp() {
+  /** Reports what has kept failing throughout the current follow-up of {@code view}. */
+  public static Optional<Property> judgeFollowUp(ServiceView view) {
     FollowUp followUp = view.followUp;
     if (followUp == null || view.isImpaired) {
-      return List.of();
+      return Optional.empty();
     }
-    // A run that is killed may end in the middle of a follow-up.
-    boolean hasLasted = view.nowNanos - followUp.startNanos() >= followUp.limitNanos() / 2;
-    List<Optional<Property>> found = new ArrayList<>();
-    switch (followUp.target()) {
-      case HANGS -> found.add(view.hangs().judge());
-      case KIND, REQUEST -> {
-        if (hasLasted) {
-          view.trialsByKind.values().forEach(trial -> found.add(trial.judgeRepetition()));
-        }
-      }
-      case WORKLOAD -> {
-        if (hasLasted) {
-          found.add(
-              judgeArguments(followUp.startNanos())
-                  .or(() -> judgeRareValues(followUp.startNanos())));
-        }
-        double usualFailureRate = usualFailureRate(followUp.startNanos());
-        view.trialsByKind.values().forEach(each -> found.add(each.judgeWorkload(usualFailureRate)));
-      }
-    }
-    return found.stream().flatMap(Optional::stream).toList();
+    long halfTimeNanos = followUp.startNanos() + followUp.limitNanos() / 2;
+    // The oldest gap is the most general one: if a value fails, so does the last key that got it.
+    List<Gap> lasting =
+        view.gaps(Scope.values())
+            .filter(gap -> gap.subject.lastSuccessNanos < followUp.startNanos())
+            .filter(gap -> gap.startNanos < halfTimeNanos && gap.hasFailedSince(halfTimeNanos))
+            .sorted(Comparator.comparingLong(gap -> gap.startNanos))
+            .toList();
+    return lasting.stream()
+        .filter(gap -> gap.retries >= MIN_RETRIES || isSignificant(gap, lasting))
+        .findFirst()
+        .map(gap -> report(List.of(gap)))
+        .or(view.hangs()::judge);
   }
 
-  private Optional<Property> judgeArguments(long startNanos) {
-    return view.kinds.values().stream()
-        .flatMap(OperationKind::arguments)
-        .flatMap(argument -> Stream.ofNullable(argument.gap))
-        .filter(gap -> gap.startNanos < startNanos)
-        .filter(gap -> gap.hasFailedSince((startNanos + view.nowNanos) / 2))
-        .filter(gap -> Gap.chanceOf(List.of(gap)) < SIGNIFICANCE)
-        .findFirst()
-        .map(gap -> report(OperationProperties.afterHealing(gap.subject.kind.name), gap));
+  private static boolean isSignificant(Gap gap, List<Gap> others) {
+    OperationKind kind = gap.subject.kind;
+    return switch (gap.subject.scope) {
+      // Followers that refuse can cause most failures, but they never succeed in between.
+      case KIND ->
+          gap.failures >= MIN_FAILURES_OF_KIND
+              && gap.failures > 2 * kind.successesInGap
+              && kind.relapses >= MIN_RETRIES;
+      // A silent node causes few failures of each kind, so simultaneous gaps of nodes add up.
+      case NODE ->
+          Gap.probabilityOf(
+                  others.stream()
+                      .filter(other -> other.subject.scope == Scope.NODE)
+                      .filter(other -> other.hasFailedSince(gap.startNanos))
+                      .filter(other -> gap.hasFailedSince(other.startNanos))
+                      .toList())
+              < SIGNIFICANCE;
+      case KEY, VALUE ->
+          Gap.probabilityOf(List.of(gap)) < SIGNIFICANCE
+              || (gap.evidence > 1 && failsWithSimilarValues(gap));
+    };
   }
 
   /**
    * Each value of a wide range recurs too rarely for a conclusion of its own. Together they show
    * that an argument matters, if a value that has failed once almost always fails again.
    */
-  private Optional<Property> judgeRareValues(long startNanos) {
-    for (OperationKind kind : view.kinds.values()) {
-      Map<String, List<Subject>> byArgument =
-          kind.values.values().stream()
-              .collect(groupingBy(value -> value.name.split("=", 2)[0], TreeMap::new, toList()));
-      for (List<Subject> values : byArgument.values()) {
-        List<Gap> gaps =
-            values.stream()
-                .flatMap(value -> Stream.ofNullable(value.gap))
-                .filter(gap -> gap.hasLasted(Gap.MIN_OUTAGE) && gap.hasFailedSince(startNanos))
-                .sorted(Comparator.comparingInt(gap -> -gap.failures))
-                .toList();
-        int repeats = gaps.stream().mapToInt(gap -> gap.failures - 1).sum();
-        long recoveries = values.stream().filter(value -> value.successes > 0).count();
-        if (repeats > REPEATS_PER_RECOVERY * recoveries
-            && Math.pow(gaps.getFirst().subject.failureRateOutside(gaps.getFirst()), repeats)
-                < SIGNIFICANCE) {
-          return Optional.of(report(OperationProperties.afterHealing(kind.name), gaps.getFirst()));
-        }
+  private static boolean failsWithSimilarValues(Gap gap) {
+    String argument = gap.subject.trait.split("=", 2)[0] + "=";
+    int repeats = 0;
+    long recoveries = 0;
+    for (Subject value : gap.subject.kind.subjects().toList()) {
+      if (value.trait.startsWith(argument)) {
+        repeats +=
+            value.gap != null && value.gap.hasLasted(Gap.MIN_OUTAGE) ? value.gap.evidence - 1 : 0;
+        recoveries += Math.min(1, value.successes);
       }
     }
-    return Optional.empty();
+    return repeats > REPEATS_PER_RECOVERY * recoveries
+        && StrictMath.pow(gap.subject.failureRate(), repeats) < SIGNIFICANCE;
   }
 
-  private double usualFailureRate(long sinceNanos) {
-    long nodes =
-        view.kinds.values().stream().flatMap(k -> k.nodes.keySet().stream()).distinct().count();
-    double rate = 1 - 1.0 / nodes;
-    for (OperationKind kind : view.kinds.values()) {
-      Trial trial = view.trialsByKind.get(kind.name);
-      if (trial != null
-          && !kind.isFailing(sinceNanos, kind.servingNodes.count())
-          && !kind.isUnreliable()) {
-        rate = Math.max(rate, trial.failureRate());
-      }
-    }
-    return Math.clamp(rate, MIN_FAILURE_RATE, MAX_FAILURE_RATE);
-  }
-
-  private static Property report(String name, Gap gap) {
+  /** Describes a series of gaps, of which the latest is the first. */
+  private static Property report(List<Gap> series) {
+    Gap gap = series.getFirst();
+    Attempt last = gap.lastFailure();
+    long nanos =
+        series.stream()
+            .mapToLong(each -> each.lastFailure().completedNanos() - each.startNanos)
+            .sum();
     return Property.notShown(
-        name,
-        Cause.UNAVAILABLE,
-        describe(
-            "from %s, %s kept failing".formatted(Times.instant(gap.startNanos), gap),
-            gap.lastFailure.completedNanos() - gap.startNanos,
-            gap.failures,
-            gap.lastFailure));
+        propertyName(last.kind()),
+        last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
+        "from %s, %s %s for %s%s with no fault active; the last of %s ended with %s"
+            .formatted(
+                Times.instant(series.getLast().startNanos),
+                gap,
+                gap.subject.scope == Scope.KIND ? "failed in most attempts" : "kept failing",
+                Times.duration(nanos),
+                series.size() > 1 ? " in " + series.size() + " outages" : "",
+                Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "failed attempt"),
+                FrequentErrors.describe(Objects.requireNonNull(last.error()))));
   }
 
-  static String describe(String claim, long nanos, long failures, Attempt last) {
-    return "%s for %s with no fault active; the last of %s ended with %s"
-        .formatted(
-            claim,
-            Times.duration(nanos),
-            Plurals.of(failures, "failed attempt"),
-            FrequentErrors.describe(Objects.requireNonNull(last.error())));
+  static String propertyName(String kind) {
+    return kind + " succeeds without faults";
   }
 }

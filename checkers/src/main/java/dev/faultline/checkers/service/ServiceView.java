@@ -1,24 +1,22 @@
 package dev.faultline.checkers.service;
 
-import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Members;
-import java.util.ArrayList;
+import dev.faultline.checkers.service.Subject.Scope;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Folds the events of a run into the state of its service, which {@link ServiceRule} judges. Not
- * thread-safe.
- */
+/** Folds the events of a run into the gaps that {@link ServiceRule} checks. Not thread-safe. */
 public final class ServiceView {
   /** A time before all events, from which others can be subtracted without overflow. */
   static final long NEVER = Long.MIN_VALUE / 2;
@@ -30,18 +28,20 @@ public final class ServiceView {
   final Map<Integer, Event> pendingByProcess = new LinkedHashMap<>();
   private final Waits waits = new Waits(pendingByProcess.values());
 
-  // The control: what each node did before the first fault.
+  // The control: what the nodes did before the first fault.
   private final Set<String> nodesThatRead = new LinkedHashSet<>();
   private final Set<String> nodesThatWrote = new LinkedHashSet<>();
 
-  /** The successes of each node; negative if it failed soon after its first one. */
-  private final Map<String, Integer> successesBeforeFaults = new LinkedHashMap<>();
+  /** The successes of each node before the first fault; negative if it failed after one. */
+  private final Map<String, Integer> firstStreaks = new LinkedHashMap<>();
+
+  private boolean wasReliable;
 
   private final Set<String> activeFaults = new LinkedHashSet<>();
   private boolean haveFaultsBegun;
   private long lastDisturbedNanos = NEVER;
   private long recoveredNanos = Long.MAX_VALUE;
-  long nowNanos = NEVER;
+  private long nowNanos = NEVER;
 
   /** Whether a node has exited or been damaged, or the run has given up. That excuses the rest. */
   boolean isImpaired;
@@ -49,11 +49,12 @@ public final class ServiceView {
   private final long shortTimeoutNanos;
   private Hangs hangs;
   @Nullable FollowUp followUp;
-  final Map<String, Trial> trialsByKind = new LinkedHashMap<>();
+
+  /** The outages that a {@link ServiceEvents#CALM} event has confirmed. */
   final Set<Gap> outages = new LinkedHashSet<>();
 
-  /** The results of the follow-ups that have ended. */
-  private final List<Property> lastingFailures = new ArrayList<>();
+  /** The other outages that are open, or that the latest attempt has ended. */
+  private final Set<Gap> unconfirmed = new LinkedHashSet<>();
 
   /** Creates the view of a run whose clients mostly wait for {@code shortTimeoutNanos}. */
   public ServiceView(long shortTimeoutNanos) {
@@ -81,13 +82,10 @@ public final class ServiceView {
   }
 
   private void addNemesisEvent(Event event) {
-    switch (event.f()) {
+    switch (event.f().equals("phase") ? Members.text(event.value(), "phase") : event.f()) {
       case "start" -> {
         haveFaultsBegun |= !Members.text(event.value(), "effect").equals("skipped");
         activeFaults.add(Members.text(event.value(), "id"));
-        if (followUp != null) {
-          endFollowUp();
-        }
         disturbedUntil(nowNanos);
       }
       case "stop" -> {
@@ -95,33 +93,18 @@ public final class ServiceView {
           disturbedUntil(nowNanos);
         }
       }
-      case "phase" -> enterPhase(Members.text(event.value(), "phase"));
-      case ServiceEvents.CALM -> outages.forEach(gap -> gap.isConfirmed |= gap.subject.gap == gap);
-      case ServiceEvents.FOLLOW_UP -> {
-        endFollowUp();
-        followUp = FollowUp.of(ServiceEvents.backdated(event));
-        waits.blockingFunctions.addAll(followUp.blockingFunctions());
-        if (followUp.target() == FollowUp.Target.HANGS) {
-          // What raised a suspicion must not confirm it.
-          hangs = new Hangs(pendingByProcess, followUp.shortTimeoutNanos(), followUp);
-        }
-      }
-      case ServiceEvents.RETRY ->
-          addToFollowUp(ServiceEvents.retryOf(ServiceEvents.backdated(event)));
-      default -> {}
-    }
-  }
-
-  private void enterPhase(String phase) {
-    switch (phase) {
-      case Phase.RECOVERED -> recoveredNanos = nowNanos;
-      case Phase.FINAL -> endFollowUp();
       case Phase.POWER_FAILED, Phase.REFUSED -> disturbedUntil(nowNanos);
+      case Phase.RECOVERED -> recoveredNanos = nowNanos;
       case Phase.EXITED, Phase.CORRUPTED, Phase.UNRECOVERED, "stopped" -> {
         isImpaired = true;
-        outages.removeIf(gap -> gap.subject.gap == gap); // Another property reports what lasts.
+        unconfirmed.clear();
+        outages.removeIf(Gap::isOpen); // Another property reports these.
       }
       case "leader" -> hangs.disturbed(nowNanos);
+      case ServiceEvents.CALM -> {
+        confirmable().forEach(outages::add);
+        unconfirmed.removeAll(outages);
+      }
       default -> {}
     }
   }
@@ -130,7 +113,7 @@ public final class ServiceView {
   public void disturbedUntil(long nanos) {
     lastDisturbedNanos = Math.max(lastDisturbedNanos, nanos);
     if (nanos >= nowNanos) {
-      hangs.disturbed(Math.min(nanos, nowNanos));
+      hangs.disturbed(nowNanos);
     }
   }
 
@@ -139,9 +122,24 @@ public final class ServiceView {
     waits.blockingFunctions.add(function);
   }
 
-  private void add(Attempt attempt) {
-    OperationKind kind = kind(attempt);
-    addToFollowUp(attempt);
+  /** Notes that {@code next} begins or, if it is null, that the current follow-up ends. */
+  public void setFollowUp(@Nullable FollowUp next) {
+    followUp = next;
+    // The hangs that raised a suspicion must not also confirm it.
+    hangs =
+        new Hangs(
+            pendingByProcess, next == null ? shortTimeoutNanos : next.shortTimeoutNanos(), next);
+    if (next != null) {
+      next.blockingFunctions().forEach(this::declareBlocking);
+    }
+  }
+
+  /** Adds a completed request. Called directly for those that a follow-up sends again. */
+  public void add(Attempt attempt) {
+    OperationKind kind =
+        kinds.computeIfAbsent(attempt.kind(), name -> new OperationKind(name, kinds.values()));
+    unconfirmed.removeIf(gap -> !gap.isOpen());
+    hangs.add(attempt, waits);
     if (attempt.isFailure()) {
       failed(kind, attempt);
     } else if (!attempt.isFailedComparison()) {
@@ -150,138 +148,94 @@ public final class ServiceView {
     waits.add(attempt);
   }
 
-  private OperationKind kind(Attempt attempt) {
-    return kinds.computeIfAbsent(attempt.kind(), OperationKind::new);
-  }
-
-  private void addToFollowUp(Attempt attempt) {
-    hangs.add(attempt, kind(attempt).isReadOnly, waits);
-    if (followUp != null && !attempt.isFailedComparison()) {
-      trialOf(attempt).add(attempt);
-    }
-  }
-
   private void succeeded(OperationKind kind, Attempt success) {
-    String node = success.node();
-    kind.all.succeeded(success);
-    kind.node(node).succeeded(success);
-    kind.argumentsOf(success).forEach(argument -> argument.succeeded(success));
+    kind.succeeded(success);
+    boolean isReadOnly = success.isReadOnly();
     if (!haveFaultsBegun) {
-      (kind.isReadOnly ? nodesThatRead : nodesThatWrote).add(node);
-      successesBeforeFaults.merge(node, 1, (count, one) -> count < 0 ? count : count + 1);
+      (isReadOnly ? nodesThatRead : nodesThatWrote).add(success.node());
+      wasReliable |=
+          firstStreaks.merge(success.node(), 1, Integer::sum) >= MIN_SUCCESSES_OF_RELIABLE_NODE;
     }
-    kind.servingNodes.succeeded(
-        success,
-        each -> nodesThatWrote.contains(each) || (kind.isReadOnly && nodesThatRead.contains(each)));
+    if (!success.invocation().isNemesis()) {
+      kind.servingNodes.succeeded(
+          success,
+          node -> nodesThatWrote.contains(node) || (isReadOnly && nodesThatRead.contains(node)));
+    }
   }
 
   private void failed(OperationKind kind, Attempt failure) {
     Subject node = kind.node(failure.node());
-    boolean isDisturbed = !activeFaults.isEmpty() || failure.invokedNanos() < lastDisturbedNanos;
+    boolean isDisturbed =
+        followUp == null
+            && (!activeFaults.isEmpty() || failure.invokedNanos() < lastDisturbedNanos);
     boolean isExcused =
         isImpaired
             || failure.metContention()
-            || (failure.error() != null && ClientErrors.blamesClient(failure.error()))
+            || failure.blamesClient()
             || (failure.isUnanswered() && waits.mayHaveWaited(failure));
-    // The node serves other arguments. Transactions on a popular key can all conflict.
-    boolean isIsolated =
+    // The node serves other arguments. However, transactions on a popular key can all conflict.
+    boolean blamesArguments =
         !isDisturbed
             && !isExcused
             && !failure.isTransaction()
-            && node.lastSuccessNanos >= lastDisturbedNanos
-            && node.successes > 0
-            && node.failuresInARow == 0;
-    kind.trackKeys(failure);
-    if (isIsolated) {
-      kind.isolatedFailures++;
-      kind.trackValues(failure);
+            && node.gap == null
+            && node.lastSuccessNanos > lastDisturbedNanos;
+    kind.relapses += blamesArguments ? 1 : 0;
+    node.streak = failure.foundLockHeld() ? node.streak : 0;
+    kind.servingNodes.failed(failure);
+    firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
+
+    Gap gap = node.failed(failure);
+    if (gap != null && !isDisturbed) {
+      addEvidence(gap, failure, isExcused || kind.hasEnoughNodesSince(gap.startNanos));
+    }
+    kind.track(Scope.KEY, failure.keyTraits(), failure.invokedNanos());
+    if (blamesArguments) {
+      kind.track(Scope.VALUE, failure.valueTraits(), failure.invokedNanos());
     }
     for (Subject argument : kind.argumentsOf(failure)) {
-      argument.failed(failure);
-      if (isIsolated) {
-        extendGap(argument, failure, true);
+      gap = argument.failed(failure);
+      if (gap != null && blamesArguments) {
+        addEvidence(gap, failure, false);
       }
     }
-    kind.all.failed(failure);
-    kind.servingNodes.failed(failure);
-    node.failed(failure);
-    if (!isDisturbed && node.successes > 0) {
-      extendGap(node, failure, !isExcused && (node.gap == null || lacksSubstitute(node.gap)));
-    }
-    compareWithControl(kind, failure);
-  }
-
-  private void extendGap(Subject subject, Attempt failure, boolean isUnexcused) {
-    if (failure.invokedNanos() >= subject.lastSuccessNanos) {
-      Gap gap = subject.extendGap(failure, lastDisturbedNanos, isUnexcused);
-      // A new leader may have taken the node's place in the meantime.
-      if (isUnexcused && gap.isOutage()) {
-        outages.add(gap);
-      }
+    boolean mustBeReliable =
+        wasReliable
+            && failure.invokedNanos() >= recoveredNanos
+            && !failure.invocation().isNemesis();
+    if ((mustBeReliable || kind.all.gap != null)
+        && !failure.foundLockHeld()
+        && !kind.hasReliableNode()) {
+      kind.all.failed(failure);
     }
   }
 
-  /** Returns whether no other node has taken the place of the one that has {@code gap}. */
-  boolean lacksSubstitute(Gap gap) {
-    OperationKind kind = gap.subject.kind;
-    return kind.nodesServingSince(gap.startNanos) < kind.servingNodes.count();
-  }
-
-  private void compareWithControl(OperationKind kind, Attempt failure) {
-    String node = failure.node();
-    if (!haveFaultsBegun) {
-      successesBeforeFaults.computeIfPresent(
-          node, (unused, count) -> isReliable(node) ? count : Integer.valueOf(-1));
-    } else if (failure.code().equals("timeout")
-        && isReliable(node)
-        && kinds.values().stream()
-            .anyMatch(each -> each.node(node).lastSuccessNanos >= failure.invokedNanos())) {
-      kind.overtakenTimeouts++;
+  private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
+    gap.addEvidence(failure, lastDisturbedNanos, isExcused);
+    if (!isExcused && !outages.contains(gap) && gap.isOutage()) {
+      unconfirmed.add(gap);
     }
-    kind.hasRelapsed |=
-        failure.invokedNanos() >= recoveredNanos
-            && !failure.foundLockHeld()
-            && successesBeforeFaults.keySet().stream().anyMatch(this::isReliable);
   }
 
-  private boolean isReliable(String node) {
-    return successesBeforeFaults.getOrDefault(node, 0) >= MIN_SUCCESSES_OF_RELIABLE_NODE;
+  /** Whether timeouts were a backlog shows only when they end. */
+  private Stream<Gap> confirmable() {
+    return unconfirmed.stream().filter(gap -> !(gap.mayBeBacklog && gap.isOpen()));
   }
 
-  /** Returns whether an outage lasts for which no {@link ServiceEvents#CALM} event is recorded. */
-  public boolean hasUnconfirmedOutage() {
-    return outages.stream().anyMatch(gap -> gap.subject.gap == gap && !gap.isConfirmed);
+  /** Returns when the outages began that a {@link ServiceEvents#CALM} event would now confirm. */
+  public OptionalLong unconfirmedOutageNanos() {
+    return confirmable().mapToLong(gap -> gap.series().getLast().startNanos).min();
   }
 
-  /** Returns the hangs since the latest follow-up or the final reads began. */
+  /** Returns the hangs since the latest follow-up began or ended. */
   public Hangs hangs() {
     return hangs;
   }
 
-  /** Returns the outcomes of the kind of {@code attempt} in the current follow-up. */
-  public Trial trialOf(Attempt attempt) {
-    OperationKind kind = kind(attempt);
-    return trialsByKind.computeIfAbsent(
-        kind.name, unused -> new Trial(kind, Objects.requireNonNull(followUp), likelyNodes(kind)));
-  }
-
-  /** Returns how many nodes must serve {@code kind}, unless it is reserved for the leader. */
-  int likelyNodes(OperationKind kind) {
-    return kind.servingNodes.likelyCount(
-        kinds.values().stream().mapToInt(each -> each.servingNodes.count()).max().orElse(1));
-  }
-
-  private void endFollowUp() {
-    lastingFailures.addAll(new ServiceRule(this).judgeFollowUp());
-    followUp = null;
-    trialsByKind.clear();
-    hangs = new Hangs(pendingByProcess, shortTimeoutNanos, null);
-  }
-
-  /** Returns the failures that the follow-ups so far have shown to last. */
-  public List<Property> lastingFailures() {
-    List<Property> all = new ArrayList<>(lastingFailures);
-    all.addAll(new ServiceRule(this).judgeFollowUp());
-    return all;
+  /** Returns the open gaps with one of these scopes. */
+  Stream<Gap> gaps(Scope... scopes) {
+    return kinds.values().stream()
+        .flatMap(OperationKind::gaps)
+        .filter(gap -> List.of(scopes).contains(gap.subject.scope));
   }
 }

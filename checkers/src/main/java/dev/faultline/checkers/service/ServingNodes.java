@@ -10,30 +10,28 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds how many nodes serve one kind of operation at the same time. So many must keep serving it.
- * It does not matter which, because roles may move.
+ * Counts the nodes that serve one kind of operation at the same time. That many must keep serving
+ * it, but not necessarily the same ones, because roles may move.
+ *
+ * <p>A <em>turn</em> is a success through another node than the previous success.
  */
 final class ServingNodes {
-  /**
-   * Nodes serve together if each takes this many turns in the window. Successive leaders do not.
-   */
+  /** Nodes serve together if each has this many turns in the window. Successive leaders do not. */
   private static final int MIN_TURNS = 3;
 
   private static final long WINDOW_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int MAX_TURNS = 64;
 
-  /** The recent successes that came through another node than the one before. */
   private final Deque<Attempt> turns = new ArrayDeque<>();
-
-  private final Set<String> servingNodes = new LinkedHashSet<>();
-
-  /** Whether each error code first appeared after the nodes had taken several turns without it. */
-  private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
 
   // The turns since the latest failure through any node, and their nodes.
   private int turnsWithoutFailure;
   private final Set<String> nodesWithoutFailure = new LinkedHashSet<>();
 
+  /** Whether each error code first appeared after the nodes had taken several turns without it. */
+  private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
+
+  private final Set<String> allNodes = new LinkedHashSet<>();
   private long totalTurns;
   private int count = 1;
 
@@ -41,8 +39,8 @@ final class ServingNodes {
     if (!turns.isEmpty() && turns.getLast().node().equals(success.node())) {
       return;
     }
-    servingNodes.add(success.node());
     turns.add(success);
+    allNodes.add(success.node());
     totalTurns++;
     // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
     nodesWithoutFailure.add(success.node());
@@ -53,12 +51,10 @@ final class ServingNodes {
         || success.completedNanos() - turns.getFirst().completedNanos() > WINDOW_NANOS) {
       turns.remove();
     }
-    if (count < servingNodes.size()) {
-      Map<String, Integer> turnsByNode = new LinkedHashMap<>();
-      turns.forEach(turn -> turnsByNode.merge(turn.node(), 1, Integer::sum));
-      turnsByNode.values().removeIf(each -> each < MIN_TURNS);
-      require(turnsByNode.keySet(), servedBeforeFaults);
-    }
+    Map<String, Integer> turnsByNode = new LinkedHashMap<>();
+    turns.forEach(turn -> turnsByNode.merge(turn.node(), 1, Integer::sum));
+    turnsByNode.values().removeIf(each -> each < MIN_TURNS);
+    require(turnsByNode.keySet(), servedBeforeFaults);
   }
 
   /** A fault can leave two leaders, but hardly three. */
@@ -69,7 +65,7 @@ final class ServingNodes {
   }
 
   void failed(Attempt failure) {
-    isLateByErrorCode.putIfAbsent(failure.code(), totalTurns >= servingNodes.size() + MIN_TURNS);
+    isLateByErrorCode.putIfAbsent(failure.code(), totalTurns >= allNodes.size() + MIN_TURNS);
     turnsWithoutFailure = 0;
     nodesWithoutFailure.clear();
   }
@@ -78,17 +74,9 @@ final class ServingNodes {
     return count;
   }
 
-  /** Returns the count for a rare kind, given that {@code nodes} serve another kind together. */
-  int likelyCount(int nodes) {
-    return Math.max(count, Math.min(nodes, servingNodes.size()));
-  }
-
-  /**
-   * Returns whether a node may fail like this because it is not the leader. A follower's refusal
-   * would have appeared before the nodes had taken several turns.
-   */
+  /** A follower's refusal would have appeared before the nodes had taken several turns. */
   boolean mayBeFollowerRefusal(Attempt failure) {
-    return !servingNodes.contains(failure.node())
+    return !allNodes.contains(failure.node())
         || !isLateByErrorCode.getOrDefault(failure.code(), false);
   }
 }

@@ -67,11 +67,6 @@ public final class OperationProperties {
     this.isApplication = kinds.containsValue(RulesChecker.EXPECT);
   }
 
-  /** Returns the name of the property that operations of {@code kind} succeed after healing. */
-  public static String afterHealing(String kind) {
-    return name(kind, AFTER_HEALING);
-  }
-
   private static String name(String kind, String period) {
     return kind + " succeeds" + period;
   }
@@ -80,7 +75,7 @@ public final class OperationProperties {
     List<Property> properties = new ArrayList<>(inPeriod("", invocation -> true, true));
     faults
         .phase(Phase.HEAL)
-        .filter(unused -> faults.phase(Phase.RECOVERED).isPresent())
+        .filter(unused -> faults.phase(Phase.RECOVERED).isPresent() && !faults.windows().isEmpty())
         .ifPresent(heal ->
             properties.addAll(
                 inPeriod(AFTER_HEALING, invocation -> invocation > heal.event(), true)));

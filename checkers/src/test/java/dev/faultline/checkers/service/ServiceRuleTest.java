@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -99,9 +98,8 @@ class ServiceRuleTest {
         history.append(pay);
         history.append(fails ? pay.fail(new OperationError("http-500", "", true)) : pay.ok(value));
       }
-      Event start =
-          new FollowUp(20 * SECOND, FollowUp.Target.WORKLOAD, 30 * SECOND, 1, 8, List.of()).event();
-      history.append(nemesis(50 * SECOND, start.f(), ServiceEvents.storedAt(start, 50 * SECOND)));
+      FollowUp followUp = new FollowUp(20 * SECOND, 30 * SECOND, 1, 8, List.of());
+      history.append(nemesis(50 * SECOND, ServiceEvents.FOLLOW_UP, followUp.endingAt(50 * SECOND)));
 
       assertThat(ServiceRule.judge(history.build()))
           .as("seed %d", seed)
@@ -110,20 +108,33 @@ class ServiceRuleTest {
     }
   }
 
-  @Test
-  void aRepetitionThatWasStoredLateIsJudgedFromItsStart() {
+  @ParameterizedTest
+  @CsvSource({
+    "k1, 7, write with value=7 through n1 kept failing",
+    "k2, 6, write of k2 through n1 kept failing",
+    "k1, 6, write through n1 kept failing"
+  })
+  void aFailedRepetitionNamesWhatAllFailuresShare(
+      String earlierKey, int earlierValue, String report) {
     HistoryBuilder history = new HistoryBuilder();
-    Event start = new FollowUp(0, FollowUp.Target.REQUEST, 20 * SECOND, 1, 8, List.of()).event();
-    history.append(nemesis(8 * SECOND, start.f(), ServiceEvents.storedAt(start, 8 * SECOND)));
-    for (long second = 8; second <= 10; second++) {
-      Event write = new Event(0, 0, EventType.INVOKE, "write", "k", Json.of(1), "n1", null, null);
-      OperationError error = new OperationError("http-500", "", false);
-      history.append(ServiceEvents.retry(Attempt.of(write, Json.NULL, error, second * SECOND)));
+    OperationError error = new OperationError("http-500", "", false);
+    Event earlier =
+        new Event(
+            0, 0, EventType.INVOKE, "write", earlierKey, Json.of(earlierValue), "n1", null, null);
+    history.append(earlier);
+    history.append(earlier.fail(error).at(1));
+    long end = 22 * SECOND;
+    for (long now = 2 * SECOND; now <= end; now += SECOND) {
+      Attempt retry = Attempt.retry("write", "k2", Json.of(7), "n1", now - 1, error, now);
+      history.append(nemesis(end, ServiceEvents.RETRY, ServiceEvents.retry(retry, end)));
     }
+    FollowUp followUp = new FollowUp(SECOND, 20 * SECOND, 1, 8, List.of());
+    history.append(nemesis(end, ServiceEvents.FOLLOW_UP, followUp.endingAt(end)));
 
     assertThat(ServiceRule.judge(history.build()))
         .singleElement()
-        .satisfies(found -> assertThat(found.name()).isEqualTo("write succeeds after healing"));
+        .satisfies(found -> assertThat(found.name()).isEqualTo("write succeeds without faults"))
+        .satisfies(found -> assertThat(found.detail()).contains(report));
   }
 
   private static HistoryBuilder historyOf(Story story, long seed) {

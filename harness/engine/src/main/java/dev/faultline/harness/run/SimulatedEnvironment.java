@@ -296,13 +296,15 @@ final class SimulatedEnvironment implements RunEnvironment {
    * briefly, unless they cut its power, which the history stores.
    */
   @Override
-  public boolean hasBackgroundFaults() {
-    SimulatorFaultRates rates = faultRates();
+  public long backgroundFaultsUntilNanos() {
+    // TCP hides lost and delayed segments from programs, and the history stores power losses.
+    if (simulator.runsPrograms()) {
+      return cluster().stalledUntilNanos();
+    }
     ClusterWorkStats work = cluster().workStats();
-    return !rates.equals(rates.withDriftOnly())
-        && (simulator.runsPrograms()
-            ? cluster().nodes().size() > 1
-            : work.messages() + work.syncs() > 0);
+    boolean isExposed =
+        !faultRates().equals(faultRates().withDriftOnly()) && work.messages() + work.syncs() > 0;
+    return isExposed ? Long.MAX_VALUE : Long.MIN_VALUE;
   }
 
   @Override

@@ -60,7 +60,11 @@ record Behavior(
     /** For eight seconds, in a run without faults. */
     FOR_A_WHILE,
     /** For two seconds, in a run without faults. That is harmless, like an election. */
-    FOR_A_MOMENT
+    FOR_A_MOMENT,
+    /** For three seconds out of six, in a run without faults. */
+    AGAIN_AND_AGAIN,
+    /** For twelve seconds that begin soon after the first restart. */
+    SOON_AFTER_A_FAULT
   }
 
   /** Something unusual that a correct store may do. */
@@ -157,13 +161,24 @@ record Behavior(
           oddities,
           Connections.ORDINARY);
     }
+    if (!isUpgrade && seed % 20 == 18) {
+      oddities.removeAll(Set.of(Oddity.LOAD_SHEDDING, Oddity.SELLS_OUT));
+      boolean recurs = random.nextBoolean();
+      return new Behavior(
+          recurs ? pick(new What[] {What.REFUSES, What.FAILS}, random) : What.HANGS,
+          Where.EVERYTHING,
+          recurs ? When.AGAIN_AND_AGAIN : When.SOON_AFTER_A_FAULT,
+          0,
+          oddities,
+          Connections.ORDINARY);
+    }
     if (!isUpgrade && seed % 10 == 8) {
       return outageOrBadArguments(oddities, random);
     }
     return new Behavior(
         what,
         Where.values()[random.nextInt(Where.values().length - 1)],
-        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 4)],
+        isUpgrade ? When.AFTER_AN_UPGRADE : When.values()[random.nextInt(When.values().length - 6)],
         random.nextInt(6),
         oddities,
         Connections.choose(what, random));

@@ -71,7 +71,8 @@ final class GeneratedCase {
     this.random = new SplittableRandom(seed).split();
     this.build = new Build(Behavior.of(seed, false));
     boolean hasNoFaults =
-        List.of(When.FOR_A_WHILE, When.FOR_A_MOMENT).contains(build.behavior.when());
+        List.of(When.FOR_A_WHILE, When.FOR_A_MOMENT, When.AGAIN_AND_AGAIN)
+            .contains(build.behavior.when());
     Command chosen = Command.choose(random);
     // The bug whose fix is to be confirmed needs a fault.
     this.command = hasNoFaults && chosen == Command.CONFIRM ? Command.ANALYZE : chosen;
@@ -103,6 +104,11 @@ final class GeneratedCase {
     if (hasNoFaults) {
       options.keySet().removeAll(List.of("every", "fault-duration"));
       options.putAll(Map.of("faults", "none", "duration", "15s"));
+    }
+    if (build.behavior.when() == When.AGAIN_AND_AGAIN) {
+      options.putAll(Map.of("duration", "26s", "rate", "80"));
+    } else if (build.behavior.when() == When.SOON_AFTER_A_FAULT) {
+      options.putAll(Map.of("duration", "30s", "every", "60s"));
     }
     // Faultline cannot repeat a custom operation, so it does not judge such operations key by key.
     boolean isByKey =

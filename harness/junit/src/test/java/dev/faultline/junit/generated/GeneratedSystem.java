@@ -71,6 +71,7 @@ public final class GeneratedSystem implements SimulatedSystem {
 
     private long term = 1;
     private long restartNanos;
+    private long firstRestartNanos = Long.MAX_VALUE;
     private int requests;
     private long lastHeartbeatNanos;
     private long firstSuccessNanos = Long.MAX_VALUE;
@@ -102,6 +103,14 @@ public final class GeneratedSystem implements SimulatedSystem {
         case AFTER_AN_UPGRADE -> false;
         case FOR_A_WHILE -> isInOutage(nowNanos, Duration.ofSeconds(8));
         case FOR_A_MOMENT -> isInOutage(nowNanos, Duration.ofSeconds(2));
+        case AGAIN_AND_AGAIN -> {
+          long seconds = Duration.ofNanos(nowNanos - firstSuccessNanos).toSeconds();
+          yield seconds < 24 && seconds % 6 >= 3;
+        }
+        case SOON_AFTER_A_FAULT -> {
+          long seconds = Duration.ofNanos(nowNanos - firstRestartNanos).toSeconds();
+          yield seconds >= 4 && seconds < 16;
+        }
       };
     }
 
@@ -220,6 +229,7 @@ public final class GeneratedSystem implements SimulatedSystem {
       shared.store.hasHadFault = true;
       shared.bugs.restarted();
       shared.restartNanos = machine.trueTimeNanos();
+      shared.firstRestartNanos = Math.min(shared.firstRestartNanos, shared.restartNanos);
       shared.store.hangs.restarted(shared.restartNanos);
       if (shared.store.isSoldOut && !shared.nodesUpSinceSoldOut.contains(machine.node())) {
         build.truth.misbehaved(); // Rejections that begin during a fault look like its effect.

@@ -62,9 +62,9 @@ class GeneratedVerdictsIT {
     assertAllRight();
   }
 
-  /** Both stores answer some requests late: one has only two clients, and the other sells out. */
+  /** One store has only two clients, one sells out, and one misses even the long timeout. */
   @ParameterizedTest
-  @ValueSource(longs = {61_270_090, 72_910_567})
+  @ValueSource(longs = {61_270_090, 72_910_567, 6_660_159})
   void lateAnswersAreNotHangs(long seed) throws IOException {
     GeneratedCase generated = new GeneratedCase(seed, directory);
 
@@ -120,6 +120,13 @@ class GeneratedVerdictsIT {
     GeneratedCase generated = new GeneratedCase(936_123, directory);
 
     assertThat(generated.execute()).as(generated::output).isNotZero();
+  }
+
+  @Test
+  void anOutageThatOnlyARetestMeetsPreventsAConfirmation() throws IOException {
+    GeneratedCase generated = new GeneratedCase(81_230_165, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }
 
   @Test

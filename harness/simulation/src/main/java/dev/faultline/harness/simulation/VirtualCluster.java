@@ -71,6 +71,11 @@ public abstract class VirtualCluster implements ManagedCluster {
 
     /** Returns the disk state that the fault plan has set. */
     DiskState disk();
+
+    /** Returns when the latest random stall of a program's disk ends. */
+    default long stalledUntilNanos() {
+      return Long.MIN_VALUE;
+    }
   }
 
   /** An operation on a node. */
@@ -113,6 +118,11 @@ public abstract class VirtualCluster implements ManagedCluster {
    */
   public long messageFaultsUntilNanos() {
     return network.messageFaultsUntilNanos();
+  }
+
+  /** Returns when the last stall of a program's disk ends; {@link Long#MIN_VALUE} if none began. */
+  public long stalledUntilNanos() {
+    return nodes().stream().mapToLong(name -> node(name).stalledUntilNanos()).max().orElseThrow();
   }
 
   /** Stops background faults on machines. Called just before all planned faults are healed. */

@@ -125,10 +125,11 @@ public interface RunEnvironment extends AutoCloseable {
   void beforeClientsStart() throws IOException;
 
   /**
-   * Returns whether the simulator may inject faults of its own, which the history does not store.
+   * Returns until when simulator faults that the history does not store may have caused an outage;
+   * {@link Long#MIN_VALUE} if there were none.
    */
-  default boolean hasBackgroundFaults() {
-    return false;
+  default long backgroundFaultsUntilNanos() {
+    return Long.MIN_VALUE;
   }
 
   /** Stops the background faults of simulated programs for the rest of the run. Idempotent. */

@@ -2,6 +2,7 @@ package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.service.Gap;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.service.ServiceEvents;
 import dev.faultline.checkers.service.ServiceView;
@@ -13,6 +14,7 @@ import dev.faultline.harness.run.load.RestartDelay;
 import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,6 +34,7 @@ final class ServicePhases {
   private final RestartDelay restartDelay;
   private boolean isCheckingBeforeRestart;
   private long slowUntilNanos = Long.MIN_VALUE;
+  private long backlogUntilNanos = Long.MIN_VALUE;
 
   ServicePhases(RunContext run) {
     this.run = run;
@@ -52,20 +55,30 @@ final class ServicePhases {
         .restarts()
         .holdRollback(
             open::hasServedSince, since -> open.isUndecided(since, run.scheduler.nowNanos()));
-    run.log.on(Restarting.class, event -> open.restarting(event.node(), run.scheduler.nowNanos()));
+    run.log.on(Restarting.class, unused -> view.disturbedUntil(run.scheduler.nowNanos()));
     run.log.onCompleted(this::observeEnvironment);
   }
 
   /** During an outage, records that nothing explains it which the history cannot show. */
   private void observeEnvironment(FinishedOperation finished) {
     long now = finished.completedNanos();
-    if (now - finished.invokedNanos() > SLOW_REQUEST_NANOS) {
+    long latencyNanos = now - finished.invokedNanos();
+    if (latencyNanos > SLOW_REQUEST_NANOS) {
       slowUntilNanos = now + RECENT_NANOS;
     }
-    if (!finished.wasServed()
-        && view.hasUnconfirmedOutage()
+    // Slow answers to a reduced load show that the nodes are draining a queue.
+    if (run.trickle.isActive()
+        && finished.wasServed()
+        && latencyNanos > run.scenario.load().timeout().toNanos() / 4) {
+      backlogUntilNanos = now + RECENT_NANOS;
+    }
+    OptionalLong outageNanos = view.unconfirmedOutageNanos();
+    if (outageNanos.isPresent()
+        && now > backlogUntilNanos
         && run.state.excuse().isEmpty()
-        && !run.environment.hasBackgroundFaults()
+        && run.environment.backgroundFaultsUntilNanos()
+            < Math.min(
+                outageNanos.getAsLong(), now - Gap.SETTLING_TIME.plus(Gap.MIN_OUTAGE).toNanos())
         && (now > slowUntilNanos
             || Excuse.ofMachine(0, Math.round(run.environment.loadPerProcessor())).isEmpty())) {
       run.log.append(new Observed(ServiceEvents.CALM, Json.NULL));

@@ -1,15 +1,16 @@
 package dev.faultline.harness.run.load;
 
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.service.Attempt;
+import dev.faultline.checkers.stats.Rejections;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.Operation;
-import dev.faultline.workloads.client.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -18,6 +19,9 @@ import java.util.function.Consumer;
  * node may answer only the first requests on a connection. Confined to the scheduler's thread.
  */
 final class NodeClients {
+  private static final OperationError NO_ANSWER =
+      new OperationError("timeout", "no answer from the client", false);
+
   private final Scheduler scheduler;
   private final ClientSource source;
   private final Map<String, CompletionStage<Client>> clientsByNode = new LinkedHashMap<>();
@@ -27,8 +31,9 @@ final class NodeClients {
     this.source = source;
   }
 
-  /** Sends {@code request}. The outcome is empty if the client threw or missed its deadline. */
-  void send(String node, Operation request, Consumer<Optional<Outcome>> onOutcome) {
+  /** Sends {@code request}. A failure closes the connection. */
+  void attempt(String node, Operation request, Consumer<Attempt> onAnswer) {
+    long sentNanos = scheduler.nowNanos();
     TimedCall.start(
         scheduler,
         source.operationDeadline(),
@@ -37,7 +42,22 @@ final class NodeClients {
             clientsByNode
                 .computeIfAbsent(node, source.factory()::open)
                 .thenCompose(client -> client.invoke(request)),
-        (outcome, unused) -> onOutcome.accept(Optional.ofNullable(outcome)));
+        (outcome, unused) -> {
+          OperationError error =
+              outcome == null ? NO_ANSWER : ClientLoad.errorOf(outcome).orElse(null);
+          if (error != null && !Rejections.includes(error, false)) {
+            disconnect(node);
+          }
+          onAnswer.accept(
+              Attempt.retry(
+                  request.f(),
+                  request.key(),
+                  request.value(),
+                  node,
+                  sentNanos,
+                  error,
+                  scheduler.nowNanos()));
+        });
   }
 
   boolean supports(Class<? extends Operation> type) {

@@ -21,9 +21,6 @@ import java.util.concurrent.CompletionStage;
  * healing judge the cluster. Confined to the scheduler's thread.
  */
 public final class RestartDelay implements RestartGate {
-  /** The highest probability of a series of failures that is not put down to chance. */
-  private static final double SIGNIFICANCE = 1e-4;
-
   /** Elections and pauses for garbage collection are usually shorter. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(2);
 
@@ -70,13 +67,14 @@ public final class RestartDelay implements RestartGate {
   private boolean mustAwait(Gap outage, boolean isLast) {
     return isLast
         ? outage.isSpontaneous() || outage.hasLasted(MIN_OUTAGE)
-        : !outage.wasRestarted() && outage.hasLasted(outage.isSpontaneous() ? MIN_OUTAGE : timeout);
+        : outage.hasLasted(outage.isSpontaneous() ? MIN_OUTAGE : timeout);
   }
 
-  /** Forgets the awaited outages that have ended, and all if the rest may be chance. */
+  /** Forgets the awaited outages that have ended, and all if the rest may be random failures. */
   private boolean isOutageOngoing() {
     awaited.retainAll(open.ofNodes());
-    if (Gap.chanceOf(awaited) >= SIGNIFICANCE || log.state().excuse().isPresent()) {
+    if (Gap.probabilityOf(awaited) >= Gap.SUSPICIOUS_PROBABILITY
+        || log.state().excuse().isPresent()) {
       awaited.clear();
     }
     return !awaited.isEmpty();

@@ -1,13 +1,13 @@
 package dev.faultline.harness.run.load;
 
 import com.google.common.collect.MapMaker;
-import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.service.Attempt;
 import dev.faultline.checkers.service.FollowUp;
-import dev.faultline.checkers.service.FollowUp.Target;
+import dev.faultline.checkers.service.Gap;
 import dev.faultline.checkers.service.Hangs;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.service.ServiceEvents;
+import dev.faultline.checkers.service.ServiceRule;
 import dev.faultline.checkers.service.ServiceView;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * Sends more requests to a recovered cluster where an interval without success is still open. It
@@ -51,11 +50,11 @@ public final class ServiceFollowUp {
   private static final int MIN_SUSPECTED_HANGS = 2;
 
   /** So many of the mean intervals between the suspects, without a hang, refute the suspicion. */
-  static final int QUIET_INTERVALS = 8;
+  private static final int QUIET_INTERVALS = 8;
 
   final Scheduler scheduler;
-  final ServiceView view;
   final Duration limit;
+  private final ServiceView view;
   private final RunLog log;
   private final OpenIntervals open;
   private final Duration shortTimeout;
@@ -67,11 +66,11 @@ public final class ServiceFollowUp {
 
   private final Set<String> blockingFunctions = new LinkedHashSet<>();
 
-  /** The events of the current follow-up, until it matters. Healthy histories have none. */
-  private final List<Event> unstored = new ArrayList<>();
+  /** The requests that the current follow-up has sent again. */
+  private final List<Attempt> retries = new ArrayList<>();
 
   private Optional<Attempt> latest = Optional.empty();
-  private boolean isStoring;
+  private boolean hasFoundFailure;
   private boolean hasWorkloadEnded;
   private long startNanos;
 
@@ -89,7 +88,7 @@ public final class ServiceFollowUp {
     // Test commands report their own failures.
     boolean hasClients = !CommandsWorkload.runsCommands(scenario.workload());
     log.onStored(event -> {
-      if (hasClients && !ServiceEvents.isOfFollowUp(event)) {
+      if (hasClients) {
         latest = view.add(event);
       }
     });
@@ -137,11 +136,11 @@ public final class ServiceFollowUp {
         Math.min(
             workloadNanos * 3 / 2, workloadNanos / view.hangs().suspects(longTimeout) * intervals);
     stopBackgroundFaults.run();
-    begin(Target.HANGS);
+    FollowUp followUp = begin();
     load.setLongTimeoutsOnly(true);
     return resumeWhile(load, () -> view.hangs().isUndecided(scheduler.nowNanos(), quietNanos))
         .thenRun(() -> load.setLongTimeoutsOnly(false))
-        .thenRun(this::storeIfConclusive);
+        .thenRun(() -> end(followUp, true));
   }
 
   /** Resumes {@code load}, which has ended, while requests that cannot be sent again fail. */
@@ -153,8 +152,8 @@ public final class ServiceFollowUp {
     }
     // Full load gives a rare operation many attempts. The later trickle rules out overload.
     trickle.awaitService(startNanos + limit.toNanos() / 3, limit);
-    begin(Target.WORKLOAD);
-    return resumeWhileFailing(load).thenRun(trickle::endWait).thenRun(this::storeIfConclusive);
+    FollowUp followUp = begin();
+    return resumeWhileFailing(load).thenRun(trickle::endWait).thenRun(() -> end(followUp, true));
   }
 
   private CompletionStage<?> resumeWhileFailing(ClientLoad load) {
@@ -173,7 +172,8 @@ public final class ServiceFollowUp {
   private boolean needsWorkload() {
     long now = scheduler.nowNanos();
     return now - startNanos < limit.toNanos()
-        && open.underLoad(startNanos).stream()
+        && open.underLoad(startNanos)
+            .map(Gap::lastFailure)
             .anyMatch(failure ->
                 !repeatable.containsKey(failure)
                     && now - Math.max(startNanos, failure.completedNanos())
@@ -207,81 +207,103 @@ public final class ServiceFollowUp {
    */
   public CompletionStage<?> repeatRequests(ClientSource clients, List<String> nodes) {
     Optional<Hangs.Reads> reads = view.hangs().suspectReads(MIN_SUSPECTED_HANGS);
-    Operation served = reads.map(each -> repeatable.get(each.served())).orElse(null);
-    Operation unanswered = reads.map(each -> repeatable.get(each.unanswered())).orElse(null);
-    CompletionStage<?> probe =
-        served == null || unanswered == null || isOver()
-            ? CompletableFuture.completedFuture(null)
-            : new Repetition(this, clients, Target.HANGS).probe(reads.get(), served, unanswered);
-    return probe.thenCompose(unused ->
-        repeat(
-            Stream.concat(
-                    open.ofKinds(startNanos).stream().map(each -> Map.entry(each, Target.KIND)),
-                    open.ofArguments().stream().map(each -> Map.entry(each, Target.REQUEST)))
-                .filter(each -> repeatable.containsKey(each.getKey()))
-                .limit(MAX_REPEATED_REQUESTS)
-                .iterator(),
-            clients,
-            nodes,
-            scheduler.nowNanos() + limit.toNanos()));
+    NodeClients connections = new NodeClients(scheduler, clients);
+    CompletableFuture<Boolean> probed = new CompletableFuture<>();
+    FollowUp followUp = begin();
+    reads.ifPresentOrElse(each -> probe(connections, each, 0, probed), () -> probed.complete(true));
+    return probed.thenCompose(unused -> {
+      connections.disconnectAll();
+      end(followUp, true);
+      Iterator<Map.Entry<Gap, Attempt>> failures =
+          open.toRepeat(startNanos)
+              .map(gap -> Map.entry(gap, gap.lastFailure()))
+              .filter(each -> repeatable.containsKey(each.getValue()))
+              .limit(MAX_REPEATED_REQUESTS)
+              .toList()
+              .iterator();
+      return repeat(failures, connections, nodes, scheduler.nowNanos() + limit.toNanos());
+    });
+  }
+
+  /** Sends a read that hung. After each hang, a read that was served shows that the node works. */
+  private void probe(
+      NodeClients clients, Hangs.Reads reads, long answers, CompletableFuture<Boolean> done) {
+    Operation read = repeatable.get(answers == 0 ? reads.served() : reads.unanswered());
+    if (read == null
+        || isOver()
+        || answers > QUIET_INTERVALS * reads.readsPerTimeout()
+        || !view.hangs().isUndecided(scheduler.nowNanos(), limit.toNanos() / 2)) {
+      done.complete(true);
+      return;
+    }
+    clients.attempt(
+        reads.served().node(),
+        read,
+        attempt -> {
+          record(attempt);
+          if (answers == 0 && attempt.error() != null) {
+            done.complete(true);
+          } else {
+            probe(clients, reads, attempt.isUnanswered() ? 0 : answers + 1, done);
+          }
+        });
   }
 
   private CompletionStage<?> repeat(
-      Iterator<Map.Entry<Attempt, Target>> failures,
-      ClientSource clients,
+      Iterator<Map.Entry<Gap, Attempt>> failures,
+      NodeClients clients,
       List<String> nodes,
       long deadlineNanos) {
     if (!failures.hasNext() || scheduler.nowNanos() > deadlineNanos || isOver()) {
       return CompletableFuture.completedFuture(null);
     }
-    Map.Entry<Attempt, Target> next = failures.next();
-    return new Repetition(this, clients, next.getValue())
-        .repeat(next.getKey(), Objects.requireNonNull(repeatable.get(next.getKey())), nodes)
-        .thenCompose(unused -> repeat(failures, clients, nodes, deadlineNanos));
+    Map.Entry<Gap, Attempt> next = failures.next();
+    Operation operation = Objects.requireNonNull(repeatable.get(next.getValue()));
+    FollowUp followUp = begin();
+    return new Repetition(this, clients, next.getKey(), next.getValue(), operation, nodes)
+        .run()
+        .thenCompose(gaveUp -> {
+          clients.disconnectAll();
+          end(followUp, gaveUp);
+          return repeat(failures, clients, nodes, deadlineNanos);
+        });
   }
 
   private boolean isOver() {
-    return isCancelled() || !view.lastingFailures().isEmpty();
+    return isCancelled() || hasFoundFailure;
   }
 
   boolean isCancelled() {
     return isCancelled.getAsBoolean();
   }
 
-  void begin(Target target) {
-    unstored.clear();
-    isStoring = false;
-    record(
+  private FollowUp begin() {
+    FollowUp followUp =
         new FollowUp(
-                scheduler.nowNanos(),
-                target,
-                limit.toNanos(),
-                shortTimeout.toNanos(),
-                longTimeout.toNanos(),
-                List.copyOf(blockingFunctions))
-            .event(),
-        false);
+            scheduler.nowNanos(),
+            limit.toNanos(),
+            shortTimeout.toNanos(),
+            longTimeout.toNanos(),
+            List.copyOf(blockingFunctions));
+    view.setFollowUp(followUp);
+    return followUp;
   }
 
-  void record(Event event, boolean mustStore) {
-    var unused = view.add(event);
-    unstored.add(event);
-    if (isStoring || mustStore) {
-      store();
-    }
+  void record(Attempt retry) {
+    view.add(retry);
+    retries.add(retry);
   }
 
-  private void storeIfConclusive() {
-    if (!view.lastingFailures().isEmpty()) {
-      store();
+  /** Stores the follow-up only if it shows a failure, so that a healthy history has no trace. */
+  private void end(FollowUp followUp, boolean mayHaveFailed) {
+    if (mayHaveFailed && ServiceRule.judgeFollowUp(view).isPresent()) {
+      hasFoundFailure = true;
+      long now = scheduler.nowNanos();
+      retries.forEach(
+          each -> log.append(new Observed(ServiceEvents.RETRY, ServiceEvents.retry(each, now))));
+      log.append(new Observed(ServiceEvents.FOLLOW_UP, followUp.endingAt(now)));
     }
-  }
-
-  private void store() {
-    isStoring = true;
-    for (Event each : unstored) {
-      log.append(new Observed(each.f(), ServiceEvents.storedAt(each, scheduler.nowNanos())));
-    }
-    unstored.clear();
+    retries.clear();
+    view.setFollowUp(null);
   }
 }

@@ -145,6 +145,18 @@ class RunLifecycleTest {
     assertThat(readsAfter("recovered")).isGreaterThan(readsAfter("final"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"-20, UNKNOWN", "2, VALID"})
+  void onlyARecentSimulatorFaultExcusesAnOutage(int faultEndSeconds, String verdict)
+      throws Exception {
+    environment.backgroundFaultsUntilNanos = Duration.ofSeconds(faultEndSeconds).toNanos();
+    scheduler.after(Duration.ofMillis(7_500).toNanos(), () -> clients.behavior = "WWW");
+
+    leadWithChange(FaultPlan.EMPTY, "WWW", Duration.ofSeconds(1), "EEE");
+
+    assertThat(verdict().word()).isEqualTo(verdict);
+  }
+
   @Test
   void aFinalReadThatFailsThroughEveryNodeIsRepeated() {
     options = options.with(Workloads.WORKLOAD, "write-once");
@@ -158,8 +170,8 @@ class RunLifecycleTest {
 
     lead(FaultPlan.EMPTY);
 
-    // After the second round, it must succeed ten times through one node, and once through others.
-    assertThat(attempts).hasValue(firstRound + 3 + 10 + 2);
+    // From the second round on, it must succeed ten times in a row through one node.
+    assertThat(attempts).hasValue(firstRound + 3 + 9);
     assertThat(new WriteOnceChecker().check(history.build(), Budget.standard()).verdict())
         .isEqualTo(Verdict.valid());
   }

@@ -28,6 +28,8 @@ final class VirtualEnvironment implements RunEnvironment {
   /** What the log of every node says. */
   List<String> log = List.of();
 
+  long backgroundFaultsUntilNanos = Long.MIN_VALUE;
+
   private final Thread thread = Thread.currentThread();
   private final HistoryBuilder history = new HistoryBuilder();
   private final BiFunction<VirtualScheduler, ClusterEvents, ManagedCluster> clusters;
@@ -52,6 +54,11 @@ final class VirtualEnvironment implements RunEnvironment {
   @Override
   public Scheduler scheduler() {
     return scheduler;
+  }
+
+  @Override
+  public long backgroundFaultsUntilNanos() {
+    return backgroundFaultsUntilNanos;
   }
 
   @Override

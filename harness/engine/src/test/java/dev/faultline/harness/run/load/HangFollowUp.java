@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.checkers.service.FollowUp;
+import dev.faultline.checkers.service.ServiceRule;
 import dev.faultline.checkers.service.ServiceView;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,10 @@ final class HangFollowUp {
       return false;
     }
     long quietNanos = Math.min(nowNanos * 3 / 2, nowNanos / suspects * Math.max(8, 2L * clients));
-    view.add(
-        new FollowUp(nowNanos, FollowUp.Target.HANGS, 60 * SECOND, SECOND, 8 * SECOND, blocking)
-            .event());
+    view.setFollowUp(new FollowUp(nowNanos, 60 * SECOND, SECOND, 8 * SECOND, blocking));
     for (long now = nowNanos; view.hangs().isUndecided(now, quietNanos); ) {
       now = tick.getAsLong();
     }
-    return !view.lastingFailures().isEmpty();
+    return ServiceRule.judgeFollowUp(view).isPresent();
   }
 }

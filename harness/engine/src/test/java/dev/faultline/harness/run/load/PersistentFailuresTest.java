@@ -7,6 +7,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.service.FollowUp;
+import dev.faultline.checkers.service.ServiceRule;
 import dev.faultline.checkers.service.ServiceView;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.coordination.LockOperation;
@@ -75,7 +76,7 @@ class PersistentFailuresTest {
     view.add(nemesis(start, "start", "id", "f1"));
     view.add(nemesis(start, "stop", "id", "f1"));
     view.add(nemesis(start, "phase", "phase", "recovered"));
-    view.add(new FollowUp(start, FollowUp.Target.WORKLOAD, 300, 1, 8, List.of()).event());
+    view.setFollowUp(new FollowUp(start, 300, 1, 8, List.of()));
     long end = start + random.nextInt(300, 1000);
     for (long time = start; time < end; time++) {
       String node =
@@ -84,7 +85,7 @@ class PersistentFailuresTest {
               : NODES.get(random.nextInt(NODES.size()));
       acquire(view, node, behavior.answer(node, random.nextInt(100)), time);
     }
-    return !view.lastingFailures().isEmpty();
+    return ServiceRule.judgeFollowUp(view).isPresent();
   }
 
   private static Event nemesis(long nanos, String f, String member, String text) {

@@ -215,6 +215,11 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
+  public long stalledUntilNanos() {
+    return disk.stalledUntilNanos();
+  }
+
+  @Override
   public @Nullable String unsupportedFeature() {
     return ranOutOfMemory()
         ? "memory; raise the heap size with FAULTLINE_HEAP"

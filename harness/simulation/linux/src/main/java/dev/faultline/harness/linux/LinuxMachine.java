@@ -403,6 +403,11 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
+  public long stalledUntilNanos() {
+    return disk.stalledUntilNanos();
+  }
+
+  @Override
   public @Nullable String unsupportedFeature() {
     return unsupportedFeature;
   }

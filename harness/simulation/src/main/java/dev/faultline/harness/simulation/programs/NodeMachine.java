@@ -187,6 +187,9 @@ public interface NodeMachine {
    */
   boolean hasDiskFailed();
 
+  /** See {@link ProgramDisk#stalledUntilNanos}. */
+  long stalledUntilNanos();
+
   /**
    * Returns the most recent feature that the program requested and the simulator does not provide,
    * or null if there was none. If there was one, an exit may not be the program's fault.

@@ -53,6 +53,8 @@ public abstract class ProgramDisk implements CallSites.Disk {
   private DiskState faults = DiskState.HEALTHY;
   private int writesSinceSync;
   private boolean hasReturnedError;
+  private LongSupplier runClock = () -> 0;
+  private long stalledUntilNanos = Long.MIN_VALUE;
 
   /** Whether the workload has not begun yet. */
   private boolean isStarting = true;
@@ -103,6 +105,7 @@ public abstract class ProgramDisk implements CallSites.Disk {
    * to the run's {@link Tracer}, if there is one.
    */
   public final void attach(String node, SimulationContext context, LongSupplier now) {
+    runClock = now;
     lossListener = losses -> context.events().diskLost(node, losses);
     limitListener = limit -> context.events().writesKept(node, limit);
     brokenSync = context.disks().brokenSync();
@@ -358,7 +361,16 @@ public abstract class ProgramDisk implements CallSites.Disk {
 
   /** Returns a random stall of {@code nanos}, or 0 if the tracer suppresses it. */
   protected final long stall(long nanos) {
-    return tracer == null || tracer.allows(InjectedFault.Kind.STALL, nanos) ? nanos : 0;
+    if (tracer != null && !tracer.allows(InjectedFault.Kind.STALL, nanos)) {
+      return 0;
+    }
+    stalledUntilNanos = Math.max(stalledUntilNanos, runClock.getAsLong() + nanos);
+    return nanos;
+  }
+
+  /** Returns when its latest random stall ends; {@link Long#MIN_VALUE} if it has had none. */
+  public final long stalledUntilNanos() {
+    return stalledUntilNanos;
   }
 
   /** Returns the mappings of this disk's files in a range of memory; see {@link SharedMapping}. */

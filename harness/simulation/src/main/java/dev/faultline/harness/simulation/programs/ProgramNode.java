@@ -219,6 +219,11 @@ final class ProgramNode implements VirtualCluster.Node {
     return machine.disk();
   }
 
+  @Override
+  public long stalledUntilNanos() {
+    return machine.stalledUntilNanos();
+  }
+
   /** Requests a graceful shutdown. */
   void terminate() throws IOException {
     isTerminating = isAlive();

@@ -1,0 +1,123 @@
+package dev.faultline.checkers.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Generates the histories of a node whose verdict is known by construction. The system property
+ * {@code outages.seeds} sets their number.
+ */
+class GeneratedOutagesTest {
+  private static final long MILLISECOND = 1_000_000;
+  private static final int FAULT_START = 5_000;
+  private static final int FAULT_END = 8_000;
+  private static final int TIMEOUT = 1_000;
+
+  enum Story {
+    /** Outages of two to four seconds recur without a fault. */
+    FLAPPING(true, false),
+    /** The node recovers, drops all requests for 11 to 25 seconds, and then serves again. */
+    SILENCE_SOON_AFTER_A_FAULT(true, true),
+    /** The node queues the requests during the fault, and takes a long time to catch up. */
+    BACKLOG(false, true),
+    /** Outages of up to 1.5 seconds, three of them in all. */
+    FEW_ELECTIONS(false, false),
+    /** Outages of less than a second recur. */
+    FREQUENT_HICCUPS(false, false),
+    /** All answers become too slow for most clients. */
+    SLOWDOWN(false, false),
+    LOAD_SHEDDING(false, false);
+
+    final boolean isReported;
+    final boolean hasFault;
+
+    Story(boolean isReported, boolean hasFault) {
+      this.isReported = isReported;
+      this.hasFault = hasFault;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyOutagesAreReported(Story story) {
+    assertThat(LongStream.range(0, Long.getLong("outages.seeds", 8)).boxed())
+        .filteredOn(seed -> ServiceRule.judge(historyOf(story, seed)).isEmpty() == story.isReported)
+        .as("seeds with a wrong verdict")
+        .isEmpty();
+  }
+
+  private static History historyOf(Story story, long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    double severity = random.nextDouble();
+    int upMillis = random.nextInt(2_000, 8_000);
+    int interval = random.nextInt(20, 60);
+    List<Event> events = new ArrayList<>();
+    if (story.hasFault) {
+      Json fault = new Json.Obj(Map.of("id", Json.of("f1")));
+      events.add(nemesis(FAULT_START, "start", fault));
+      events.add(nemesis(FAULT_END, "stop", fault));
+    }
+    for (int now = 0, process = 0; now < 45_000; now += interval, process++) {
+      int cycle = now % (upMillis + (int) (2_000 + 2_000 * severity));
+      boolean isRefused =
+          switch (story) {
+            case FLAPPING -> cycle > upMillis;
+            case FEW_ELECTIONS -> now % 15_000 > 15_000 - 1_500 * severity;
+            case FREQUENT_HICCUPS -> now % 3_000 > 3_000 - 900 * severity;
+            case LOAD_SHEDDING -> random.nextDouble() < 0.95 * severity;
+            case SILENCE_SOON_AFTER_A_FAULT, BACKLOG, SLOWDOWN -> false;
+          };
+      int sinceFault = now - FAULT_END;
+      double latency = 5;
+      if (story == Story.BACKLOG && now > FAULT_START) {
+        latency = Math.max(5, 3_000 + 9_000 * severity - 0.3 * sinceFault);
+      } else if (story == Story.SLOWDOWN && now > FAULT_START) {
+        latency = 1_100 + 3_000 * severity;
+      } else if (story == Story.SILENCE_SOON_AFTER_A_FAULT) {
+        boolean isSilent = sinceFault > upMillis / 2 && sinceFault < 15_000 + 10_000 * severity;
+        latency = isSilent ? Double.MAX_VALUE : latency;
+      }
+      int timeout = random.nextInt(4) == 0 ? 8 * TIMEOUT : TIMEOUT;
+      Event read =
+          new Event(
+              now * MILLISECOND,
+              process,
+              EventType.INVOKE,
+              "read",
+              null,
+              Json.NULL,
+              "n1",
+              null,
+              null);
+      String code = isRefused ? "http-503" : latency > timeout ? "timeout" : "";
+      long end = now + (long) Math.min(latency, timeout);
+      events.add(read);
+      events.add(
+          (code.isEmpty() ? read.ok(Json.NULL) : read.fail(new OperationError(code, "", true)))
+              .at(end * MILLISECOND));
+      events.add(nemesis(end, ServiceEvents.CALM, Json.NULL));
+    }
+    HistoryBuilder history = new HistoryBuilder();
+    events.stream().sorted(Comparator.comparingLong(Event::timeNanos)).forEach(history::append);
+    return history.build();
+  }
+
+  private static Event nemesis(long millis, String f, Json value) {
+    return new Event(
+        millis * MILLISECOND, Event.NEMESIS, EventType.INFO, f, null, value, null, null, null);
+  }
+}
