@@ -1,13 +1,12 @@
 package dev.faultline.checkers;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.json.Records;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * The subject of a {@link Finding}, in addition to its key and its operations. Most components are
@@ -96,39 +95,11 @@ public record About(
 
   /** Returns the stored form: a JSON object with only the non-empty components. */
   public Json.Obj json() {
-    Map<String, Json> members = new LinkedHashMap<>();
-    members.put("which", Json.of(which));
-    members.put("nodes", toJsonArray(nodes, Json::of));
-    members.put("terms", toJsonArray(terms, Json::of));
-    members.put("entries", toJsonArray(entries, Json::of));
-    members.put("revisions", toJsonArray(revisions, Json::of));
-    members.put("values", new Json.Obj(values));
-    members.put("formerly", Json.of(formerly));
-    members.values().removeAll(List.of(Json.of(""), Json.array(), new Json.Obj(Map.of())));
-    return new Json.Obj(members);
-  }
-
-  private static <T> Json toJsonArray(List<T> values, Function<T, Json> json) {
-    return new Json.Array(values.stream().map(json).toList());
+    return Records.toJson(this);
   }
 
   /** Parses the result of {@link #json}. Missing members become empty components. */
   public static About of(Json stored) {
-    return new About(
-        Members.text(stored, "which"),
-        Members.elements(stored, "nodes").stream()
-            .map(node -> node instanceof Json.Text(String name) ? name : "")
-            .toList(),
-        readLongList(stored, "terms"),
-        readLongList(stored, "entries"),
-        readLongList(stored, "revisions"),
-        Members.member(stored, "values") instanceof Json.Obj(var values) ? values : Map.of(),
-        Members.text(stored, "formerly"));
-  }
-
-  private static List<Long> readLongList(Json stored, String memberName) {
-    return Members.elements(stored, memberName).stream()
-        .map(value -> value instanceof Json.Int(long number) ? number : 0L)
-        .toList();
+    return Records.read(stored, About.class);
   }
 }

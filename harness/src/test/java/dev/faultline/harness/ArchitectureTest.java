@@ -91,8 +91,8 @@ class ArchitectureTest {
    * them.
    */
   private static final String READERS =
-      "LogsChecker|FaultObservations|FindingKinds|GivenOptions|StoredOptions|StoredScenario"
-          + "|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm";
+      "LogsChecker|FaultObservations|Liveness|FindingKinds|GivenOptions|StoredOptions"
+          + "|StoredScenario|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm";
 
   /**
    * {@code FormerNames} is exempt: it must never be stored, so it is passed on with the findings.

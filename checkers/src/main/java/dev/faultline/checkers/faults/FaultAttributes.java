@@ -1,11 +1,7 @@
 package dev.faultline.checkers.faults;
 
-import static dev.faultline.checkers.json.Members.member;
-import static dev.faultline.checkers.json.Members.text;
-
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
-import java.util.LinkedHashMap;
+import dev.faultline.checkers.json.Records;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,35 +38,12 @@ public record FaultAttributes(
 
   /** Reads the value of a fault event; empty if an earlier release or another tool wrote it. */
   static Optional<FaultAttributes> read(Json value) {
-    Json yes = Json.of(true);
-    return text(value, "variant").isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new FaultAttributes(
-                text(value, "variant"),
-                Members.texts(value, "peers"),
-                text(value, "description"),
-                member(value, "restarts").equals(yes),
-                member(value, "down").equals(yes),
-                member(value, "custom").equals(yes),
-                text(value, "timing"),
-                text(value, "site"),
-                text(value, "occasion")));
+    return Optional.of(Records.read(value, FaultAttributes.class))
+        .filter(each -> !each.variant.isEmpty());
   }
 
   /** Returns the members to add to a fault event. Those that are empty or false are omitted. */
   public Map<String, Json> members() {
-    Map<String, Json> members = new LinkedHashMap<>();
-    members.put("variant", Json.of(variant));
-    members.put("peers", new Json.Array(peers.stream().map(Json::of).toList()));
-    members.put("description", Json.of(description));
-    members.put("restarts", Json.of(restarts));
-    members.put("down", Json.of(down));
-    members.put("custom", Json.of(custom));
-    members.put("timing", Json.of(timing));
-    members.put("site", Json.of(site));
-    members.put("occasion", Json.of(occasion));
-    members.values().removeAll(List.of(Json.of(""), Json.of(false), new Json.Array(List.of())));
-    return members;
+    return Records.toJson(this).members();
   }
 }

@@ -19,19 +19,13 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** All faults are being removed. */
   public static final String HEAL = "heal";
 
-  /** The cluster has recovered. */
+  /** The run took the cluster for recovered. The checker judges the answers again. */
   public static final String RECOVERED = "recovered";
 
-  /**
-   * The cluster did not recover before the timeout. The member {@link #UNMET_CONDITION} gives the
-   * reason.
-   */
+  /** The run gave up waiting for recovery. */
   public static final String UNRECOVERED = "unrecovered";
 
-  /**
-   * The member of {@link #UNRECOVERED} that describes which recovery condition was not met, and on
-   * which node.
-   */
+  /** The member of {@link #UNRECOVERED} that tells people which condition was not met. */
   public static final String UNMET_CONDITION = "missing";
 
   /** The member of {@link #UNRECOVERED} with the harness's own scheduling delay during the wait. */
@@ -42,17 +36,8 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    */
   public static final String TASKS_PER_PROCESSOR = "tasksPerProcessor";
 
-  /**
-   * The member of {@link #UNRECOVERED} that says why the system is not to blame, such as a fault
-   * that could not be removed. Absent if there is no such reason.
-   */
-  public static final String INCONCLUSIVE_REASON = "doubt";
-
-  /**
-   * The member of {@link #RECOVERED} that lists the nodes that served no clients, which as many
-   * nodes did before the faults. Absent if there are none.
-   */
-  public static final String NOT_SERVING = "notServing";
+  /** The member of {@link #UNRECOVERED} that says why a fault could not be injected or removed. */
+  public static final String FAILED_FAULT = "failedFault";
 
   /** The final reads are performed. */
   public static final String FINAL = Observations.FINAL_PHASE;
@@ -63,7 +48,7 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** The simulator briefly cut the power of the nodes listed in {@link #NODES}. */
   public static final String POWER_FAILED = "power-failed";
 
-  /** The member of {@link #POWER_FAILED} and {@link #UNRECOVERED} that lists the affected nodes. */
+  /** The member of {@link #POWER_FAILED} that lists the affected nodes. */
   public static final String NODES = "nodes";
 
   /**

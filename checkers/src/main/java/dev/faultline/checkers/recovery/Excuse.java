@@ -3,11 +3,7 @@ package dev.faultline.checkers.recovery;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Why a lack of progress is no violation.
@@ -15,12 +11,11 @@ import java.util.stream.Stream;
  * @param detail a clause for people
  */
 public record Excuse(Kind kind, String detail) {
-  private static final String KIND_MEMBER = "excuse";
 
   /** If the harness was delayed this long, the nodes were probably starved of CPU too. */
   private static final long OVERLOAD_DELAY_NANOS = 1_000_000_000;
 
-  /** The excuses of all liveness checks. Histories store their names. */
+  /** The excuses of all liveness checks. Earlier releases stored their names. */
   public enum Kind {
     /** A fault could not be injected or removed. */
     FAILED_FAULT(Cause.MACHINE),
@@ -56,10 +51,11 @@ public record Excuse(Kind kind, String detail) {
     public Excuse because(String detail) {
       return new Excuse(this, detail);
     }
+  }
 
-    private String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+  /** Returns the excuse of a fault that failed for this {@code reason}; empty if that is empty. */
+  static Optional<Excuse> ofFailedFault(String reason) {
+    return reason.isEmpty() ? Optional.empty() : Optional.of(Kind.FAILED_FAULT.because(reason));
   }
 
   /** Returns the excuse of an overloaded test machine; empty if it was not overloaded. */
@@ -82,21 +78,5 @@ public record Excuse(Kind kind, String detail) {
   /** Returns the property {@code name}, as not shown for this reason. */
   public Property toProperty(String name) {
     return Property.notShown(name, kind.cause, detail);
-  }
-
-  /** Returns the value of an event with this excuse added. */
-  public Json.Obj addTo(Json.Obj value, String detailMember) {
-    return value.with(detailMember, Json.of(detail)).with(KIND_MEMBER, Json.of(kind.label()));
-  }
-
-  /** Reads the excuse that {@link #addTo} has stored, if any. */
-  public static Optional<Excuse> read(Json value, String detailMember) {
-    Kind kind =
-        Stream.of(Kind.values())
-            .filter(each -> each.label().equals(Members.text(value, KIND_MEMBER)))
-            .findFirst()
-            .orElse(Kind.UNRECORDED);
-    String detail = Members.text(value, detailMember);
-    return detail.isEmpty() ? Optional.empty() : Optional.of(kind.because(detail));
   }
 }

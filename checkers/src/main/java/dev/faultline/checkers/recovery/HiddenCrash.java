@@ -1,8 +1,5 @@
 package dev.faultline.checkers.recovery;
 
-import dev.faultline.checkers.faults.Phase;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.checkers.logs.LogFiles;
 import java.io.IOException;
@@ -21,25 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 record HiddenCrash(String node, String message) {
 
-  /**
-   * Returns the first node that did not recover and whose log ends with a crash message.
-   *
-   * @param unrecovered the value of the phase that ended the wait
-   */
-  static Optional<HiddenCrash> find(@Nullable Path logDirectory, Json.Obj unrecovered) {
-    return find(logDirectory, unrecovered, CrashMessage::recentPanicIn)
-        .or(() -> find(logDirectory, unrecovered, CrashMessage::firstErrorIn));
+  /** Returns the first of {@code nodes} whose log ends with a crash message. */
+  static Optional<HiddenCrash> find(@Nullable Path logDirectory, List<String> nodes) {
+    return find(logDirectory, nodes, CrashMessage::recentPanicIn)
+        .or(() -> find(logDirectory, nodes, CrashMessage::firstErrorIn));
   }
 
   private static Optional<HiddenCrash> find(
-      @Nullable Path logDirectory,
-      Json.Obj unrecovered,
-      Function<Path, Optional<String>> messageIn) {
-    // Earlier releases named the nodes only in a sentence.
-    List<String> nodes =
-        unrecovered.members().containsKey(Phase.NODES)
-            ? Members.texts(unrecovered, Phase.NODES)
-            : List.of(Members.text(unrecovered, Phase.UNMET_CONDITION).split("[\\s,;:()]+"));
+      @Nullable Path logDirectory, List<String> nodes, Function<Path, Optional<String>> messageIn) {
     try {
       for (Path directory : LogFiles.list(logDirectory, "*")) {
         String node = directory.getFileName().toString();

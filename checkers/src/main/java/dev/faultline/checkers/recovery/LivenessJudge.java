@@ -116,8 +116,17 @@ public final class LivenessJudge {
 
   /** Judges the time since the cluster last served. Each call counts as one poll. */
   public Judgment judgeService(long nowNanos) {
-    long waitedNanos = nowNanos - waitingSinceNanos;
+    countPoll();
+    return serviceAt(nowNanos);
+  }
+
+  void countPoll() {
     servicePolls++;
+  }
+
+  /** Like {@link #judgeService}, but counts no poll. */
+  Judgment serviceAt(long nowNanos) {
+    long waitedNanos = nowNanos - waitingSinceNanos;
     if (waitedNanos < limitNanos || servicePolls < MIN_POLLS) {
       return Judgment.converging(waitedNanos);
     }

@@ -1,8 +1,7 @@
 package dev.faultline.checkers.recovery;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -11,10 +10,10 @@ import java.util.stream.Stream;
  * behavior. Only the former must catch up, and only the latter form a quorum. Not thread-safe.
  */
 public final class MemberKinds {
-  private final Set<String> dataNodes = new HashSet<>();
-  private final Set<String> voters = new HashSet<>();
-  private final Set<String> witnesses = new HashSet<>();
-  private final Set<String> nonVoters = new HashSet<>();
+  private final Set<String> dataNodes = new LinkedHashSet<>();
+  private final Set<String> voters = new LinkedHashSet<>();
+  private final Set<String> witnesses = new LinkedHashSet<>();
+  private final Set<String> nonVoters = new LinkedHashSet<>();
 
   /** Declares the kind of {@code node}, which overrides its behavior. */
   public void declare(String node, boolean holdsData, boolean votes) {
@@ -41,15 +40,20 @@ public final class MemberKinds {
     return possibleVoters(healthy).count() > possibleVoters(others).count();
   }
 
-  /** Returns an excuse for a stall of {@code healthy}, unless it is certainly a quorum. */
-  public Optional<Excuse> excuseStall(List<String> healthy, List<String> others) {
-    return others.isEmpty()
-            || possibleVoters(healthy).filter(voters::contains).count()
-                > possibleVoters(others).count()
-        ? Optional.empty()
-        : Optional.of(
-            Excuse.Kind.UNKNOWN_VOTERS.because(
-                "some of these nodes may not vote; add 'replication: consensus' and any 'non-voters' to the system file"));
+  /**
+   * Notes which nodes have applied entries, and returns those of the rest that may be witnesses.
+   */
+  public List<String> witnessesAmong(Positions positions) {
+    dataNodes.addAll(positions.without(positions.behind(1)).applied().keySet());
+    return positions.applied().keySet().stream().filter(this::mayBeWitness).toList();
+  }
+
+  public List<String> voters() {
+    return List.copyOf(voters);
+  }
+
+  public List<String> nonVoters() {
+    return List.copyOf(nonVoters);
   }
 
   private Stream<String> possibleVoters(List<String> nodes) {

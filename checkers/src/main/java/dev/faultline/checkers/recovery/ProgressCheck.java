@@ -2,9 +2,6 @@ package dev.faultline.checkers.recovery;
 
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Property;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,20 +11,10 @@ import java.util.Optional;
  * @param excuse why a suspicious stall went unchecked; empty if none did
  */
 public record ProgressCheck(long writes, Optional<Excuse> excuse) {
-  /** The function name of the nemesis event that holds this record. */
-  public static final String FUNCTION = "progress-check";
-
   static final String PROPERTY = "progress";
 
-  /** Returns the form in which a history stores this record. */
-  public Json json() {
-    Json.Obj stored = new Json.Obj(Map.of("writes", Json.of(writes)));
-    return excuse.map(each -> each.addTo(stored, "inconclusive")).orElse(stored);
-  }
-
-  static Property propertyOf(Json stored) {
-    long writes = Members.number(stored, "writes");
-    return Excuse.read(stored, "inconclusive")
+  Property property() {
+    return excuse
         .map(each -> each.toProperty(PROPERTY))
         .orElseGet(() ->
             writes > 0

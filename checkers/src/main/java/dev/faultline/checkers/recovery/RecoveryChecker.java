@@ -1,6 +1,5 @@
 package dev.faultline.checkers.recovery;
 
-import static dev.faultline.checkers.json.Members.elements;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
@@ -18,10 +17,11 @@ import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
-import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.ExitCause;
+import dev.faultline.checkers.recovery.Liveness.Conclusion;
+import dev.faultline.checkers.recovery.RecoveryView.Recovery;
 import dev.faultline.checkers.service.ClientErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,15 +29,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
- * violation only if the cluster served at least one operation. Also reports a {@link
- * StalledMajority}.
+ * Checks that the phase {@code heal} is followed by a {@linkplain RecoveryView recovery}. A failure
+ * to recover is a violation only if the cluster served at least one operation. Also reports a
+ * {@link StalledMajority}.
  */
 public final class RecoveryChecker implements Checker {
 
@@ -64,13 +63,6 @@ public final class RecoveryChecker implements Checker {
    */
   public static final long OVERLOAD_TASKS_PER_CPU = 6;
 
-  /**
-   * The phases that end the wait for recovery. Others, such as leader changes, may occur during the
-   * wait.
-   */
-  private static final Set<String> WAIT_ENDING_PHASES =
-      Set.of(Phase.UNRECOVERED, Phase.FINAL, Phase.END);
-
   public static final String NAME = "recovery";
 
   @Override
@@ -87,20 +79,27 @@ public final class RecoveryChecker implements Checker {
     Availability.medianNanosToFirstOk(availability)
         .forEach((kind, nanos) -> medians.put(kind, Json.of(nanos)));
     Optional<Phase> heal = faults.phase(Phase.HEAL);
-    Optional<Phase> recovered = faults.phase(Phase.RECOVERED);
+    List<Conclusion> conclusions = Liveness.conclusionsOf(recording.history());
+    Conclusion wait =
+        conclusions.stream()
+            .filter(each -> each.value() instanceof Recovery || each.value() instanceof Shortfall)
+            .filter(each -> heal.isPresent() && each.event() > heal.get().event())
+            .findFirst()
+            .orElse(null);
     List<Finding> findings = new ArrayList<>();
     List<Property> properties = new ArrayList<>();
     CheckOutcome outcome =
         new CheckOutcome(List.of(), "the history records no fault to recover from", null);
-    if (heal.isPresent() && recovered.isPresent()) {
-      outcome = recoveredOutcome(heal.get(), recovered.get(), availability);
+    if (wait != null && wait.value() instanceof Recovery recovery) {
+      long nanos = recording.history().timeNanos(wait.event()) - heal.orElseThrow().timeNanos();
+      outcome = recoveredOutcome(nanos, recovery, availability);
       properties.add(Property.held(NAME, 1));
     } else if (!faults.windows().isEmpty() || !faults.phases().isEmpty()) {
-      properties.add(checkUnrecovered(recording, faults, findings));
+      properties.add(checkUnrecovered(recording, faults, wait, findings));
     }
     // A failure to recover stays first, so that it has the same identifier with and without a
     // stall.
-    checkProgress(recording.history(), findings).ifPresent(properties::add);
+    checkProgress(recording.history(), conclusions, findings).ifPresent(properties::add);
     return Property.attach(
         new CheckOutcome(findings, outcome.validSummary(), null, outcome.details())
             .with("medianNanosToFirstOk", new Json.Obj(medians))
@@ -112,15 +111,14 @@ public final class RecoveryChecker implements Checker {
   }
 
   /** Adds any violation to {@code findings}. Returns empty if the run did not require progress. */
-  private static Optional<Property> checkProgress(History history, List<Finding> findings) {
-    for (int event = 0; event < history.size(); event++) {
-      String function = history.process(event) == Event.NEMESIS ? history.f(event) : "";
-      if (function.equals(ProgressCheck.FUNCTION)) {
-        return Optional.of(ProgressCheck.propertyOf(history.value(event)));
+  private static Optional<Property> checkProgress(
+      History history, List<Conclusion> conclusions, List<Finding> findings) {
+    for (Conclusion each : conclusions) {
+      if (each.value() instanceof ProgressCheck check) {
+        return Optional.of(check.property());
       }
-      if (function.equals(StalledMajority.FUNCTION)) {
-        StalledMajority stall = StalledMajority.of(history.value(event));
-        Finding finding = stall.toFinding(event, history.timeNanos(event));
+      if (each.value() instanceof StalledMajority stall) {
+        Finding finding = stall.toFinding(each.event(), history.timeNanos(each.event()));
         if (stall.excuse().isPresent()) {
           return Optional.of(
               stall.excuse().get().excusing(finding.claim()).toProperty(ProgressCheck.PROPERTY));
@@ -133,13 +131,8 @@ public final class RecoveryChecker implements Checker {
   }
 
   private static CheckOutcome recoveredOutcome(
-      Phase heal, Phase recovered, List<Availability> availability) {
-    long nanos = recovered.timeNanos() - heal.timeNanos();
-    String notServing =
-        elements(recovered.value(), Phase.NOT_SERVING).stream()
-            .flatMap(
-                node -> node instanceof Json.Text(String name) ? Stream.of(name) : Stream.empty())
-            .collect(Collectors.joining(", "));
+      long nanos, Recovery recovery, List<Availability> availability) {
+    String notServing = String.join(", ", recovery.notServing());
     String medians =
         Availability.medianNanosToFirstOk(availability).entrySet().stream()
             .map(entry -> entry.getKey() + " " + Times.duration(entry.getValue()))
@@ -160,7 +153,7 @@ public final class RecoveryChecker implements Checker {
 
   /** Adds any violation to {@code findings}. */
   private static Property checkUnrecovered(
-      Recording recording, FaultWindows faults, List<Finding> findings) {
+      Recording recording, FaultWindows faults, @Nullable Conclusion wait, List<Finding> findings) {
     History history = recording.history();
     Phase heal = faults.phase(Phase.HEAL).orElse(null);
     if (heal == null) {
@@ -182,15 +175,12 @@ public final class RecoveryChecker implements Checker {
           Excuse.Kind.NEVER_SERVED,
           "recovery cannot be checked, because no write succeeded before the faults were healed");
     }
-    return faults.phases().stream()
-        .filter(phase -> phase.event() > heal.event() && WAIT_ENDING_PHASES.contains(phase.name()))
-        .findFirst()
-        .map(waitEndingPhase ->
-            unknownIfExternalFaultActive(history, faults, heal, waitEndingPhase)
-                .orElseGet(() -> checkTimeout(heal, waitEndingPhase, recording, findings)))
-        .orElseGet(() ->
-            excused(
-                Excuse.Kind.UNFINISHED, "the history ends before the wait for recovery was over"));
+    if (wait == null || !(wait.value() instanceof Shortfall shortfall)) {
+      return excused(
+          Excuse.Kind.UNFINISHED, "the history ends before the wait for recovery was over");
+    }
+    return unknownIfExternalFaultActive(history, faults, heal, wait.event())
+        .orElseGet(() -> checkTimeout(heal, wait.event(), shortfall, recording, findings));
   }
 
   /**
@@ -198,9 +188,9 @@ public final class RecoveryChecker implements Checker {
    * because the system cannot be expected to recover then.
    */
   private static Optional<Property> unknownIfExternalFaultActive(
-      History history, FaultWindows faults, Phase heal, Phase waitEndingPhase) {
+      History history, FaultWindows faults, Phase heal, int end) {
     return faults.windows().stream()
-        .filter(fault -> fault.isActiveBetween(heal.event(), waitEndingPhase.event()))
+        .filter(fault -> fault.isActiveBetween(heal.event(), end))
         .filter(
             fault -> !text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .findFirst()
@@ -212,16 +202,17 @@ public final class RecoveryChecker implements Checker {
   }
 
   private static Property checkTimeout(
-      Phase heal, Phase waitEndingPhase, Recording recording, List<Finding> findings) {
-    String unmetCondition = text(waitEndingPhase.value(), Phase.UNMET_CONDITION);
+      Phase heal, int end, Shortfall shortfall, Recording recording, List<Finding> findings) {
+    String unmetCondition = shortfall.description();
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
             .formatted(
-                Times.duration(waitEndingPhase.timeNanos() - heal.timeNanos()),
+                Times.duration(recording.history().timeNanos(end) - heal.timeNanos()),
                 Times.instant(heal.timeNanos()),
                 unmetCondition.isEmpty() ? "" : ": " + unmetCondition);
-    Json.Obj value = waitEndingPhase.value();
-    Optional<Excuse> recorded = Excuse.read(value, Phase.INCONCLUSIVE_REASON);
+    Json value = recording.history().value(end);
+    Optional<Excuse> recorded =
+        Excuse.ofFailedFault(text(value, Phase.FAILED_FAULT)).or(shortfall::excuse);
     // A busy machine explains a backlog, but not a bug in the client.
     Optional<Excuse> excuse =
         recorded
@@ -235,12 +226,12 @@ public final class RecoveryChecker implements Checker {
       return excuse.get().excusing(claim).toProperty(NAME);
     }
     About about = About.NOTHING;
-    HiddenCrash crash = HiddenCrash.find(recording.logDirectory(), value).orElse(null);
+    HiddenCrash crash = HiddenCrash.find(recording.logDirectory(), shortfall.nodes()).orElse(null);
     if (crash != null) {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
     }
-    List<Integer> events = List.of(heal.event(), waitEndingPhase.event());
+    List<Integer> events = List.of(heal.event(), end);
     Finding finding =
         new Finding(
                 Finding.Severity.VIOLATION,
@@ -250,20 +241,17 @@ public final class RecoveryChecker implements Checker {
                 events,
                 List.of())
             .with(about)
-            .withLines(
-                crash == null
-                    ? slownessAdvice(recording.history(), heal, waitEndingPhase)
-                    : List.of())
-            .withImpossibleEvent(waitEndingPhase.event());
+            .withLines(crash == null ? slownessAdvice(recording.history(), heal, end) : List.of())
+            .withImpossibleEvent(end);
     findings.add(finding);
     return Property.violated(NAME, finding.claim());
   }
 
   /** From outside, a cluster that is too slow for its load looks like one that is stuck. */
-  private static List<String> slownessAdvice(History history, Phase heal, Phase waitEndingPhase) {
-    OutcomeCounts writes = OutcomeCounts.ofWrites(history, heal.event(), waitEndingPhase.event());
+  private static List<String> slownessAdvice(History history, Phase heal, int end) {
+    OutcomeCounts writes = OutcomeCounts.ofWrites(history, heal.event(), end);
     long timeouts =
-        IntStream.range(heal.event(), waitEndingPhase.event())
+        IntStream.range(heal.event(), end)
             .filter(event -> OutcomeCounts.isWrite(history, event))
             .mapToObj(history::error)
             .filter(error -> error != null && ClientErrors.isTimeout(error))

@@ -3,11 +3,8 @@ package dev.faultline.checkers.recovery;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,34 +20,11 @@ public record StalledMajority(
     long sinceNanos,
     List<String> states,
     Optional<Excuse> excuse) {
-  /** The function name of the nemesis event that holds a stall. */
-  public static final String FUNCTION = "stalled-majority";
-
-  /** Returns the form in which a history stores the stall. */
-  public Json json() {
-    Json.Obj stored =
-        new Json.Obj(Map.of("nodes", array(nodes)))
-            .with("unreachable", array(unreachable))
-            .with("sinceNanos", Json.of(sinceNanos))
-            .with("states", array(states))
-            .with("inconclusive", Json.of(""));
-    return excuse.map(each -> each.addTo(stored, "inconclusive")).orElse(stored);
+  StalledMajority excusedBy(Excuse other) {
+    return new StalledMajority(nodes, unreachable, sinceNanos, states, Optional.of(other));
   }
 
-  private static Json array(List<String> texts) {
-    return new Json.Array(texts.stream().<Json>map(Json::of).toList());
-  }
-
-  static StalledMajority of(Json stored) {
-    return new StalledMajority(
-        Members.texts(stored, "nodes"),
-        Members.texts(stored, "unreachable"),
-        Members.number(stored, "sinceNanos"),
-        Members.texts(stored, "states"),
-        Excuse.read(stored, "inconclusive"));
-  }
-
-  /** Returns the violation for this stall, which {@code event} recorded at {@code endNanos}. */
+  /** Returns the violation for this stall, which lasted until {@code event} at {@code endNanos}. */
   Finding toFinding(int event, long endNanos) {
     String claim =
         "%s were running and connected from %s, but acknowledged no write for %s%s"

@@ -222,7 +222,7 @@ final class GroupCheck {
     }
     terms.add(now);
     strictTerms.add(now);
-    if (now.event() < upgradeEvent && !group.isAsynchronous()) {
+    if (now.event() < upgradeEvent && !group.asynchronous()) {
       hashes.add(now);
     }
     if (now.event() < upgradeEvent && now.event() > idleEvent) {

@@ -17,6 +17,9 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.recovery.Liveness;
+import dev.faultline.checkers.recovery.ReplicaLag;
+import dev.faultline.checkers.recovery.StaleMemberList;
 import dev.faultline.checkers.replicas.ReplicaReport.Conflict;
 import dev.faultline.checkers.replicas.ReplicaReport.Divergence;
 import dev.faultline.checkers.replicas.ReplicaReport.Sample;
@@ -88,15 +91,20 @@ public final class ReplicaChecker implements Checker {
             warnings.addAll(group.warnings());
             properties.addAll(group.properties());
           }
-          case ReplicaLag.FUNCTION -> {
-            ReplicaLag lag = ReplicaLag.of(history.value(event));
-            stateOutcomes.add(lag.check(history, event));
-            properties.add(lag.property());
-          }
-          case StaleMemberList.FUNCTION ->
-              stateOutcomes.add(StaleMemberList.of(history.value(event)).check(history, event));
           default -> {}
         }
+      }
+    }
+    for (Liveness.Conclusion each : Liveness.conclusionsOf(history)) {
+      if (each.value() instanceof ReplicaLag lag) {
+        stateOutcomes.add(check(lag, history, each.event()));
+        properties.add(lag.property(CATCH_UP));
+      } else if (each.value() instanceof StaleMemberList list) {
+        Finding finding =
+            new FindingFactory(history)
+                .violation(ReplicaAnomaly.STALE_MEMBERS, "", list::claim, each.event())
+                .with(About.NOTHING.withNodes(list.node()));
+        stateOutcomes.add(new CheckOutcome(List.of(finding), "", null));
       }
     }
     if (eventByRole.isEmpty() && stateOutcomes.isEmpty()) {
@@ -131,6 +139,22 @@ public final class ReplicaChecker implements Checker {
             result.elapsedNanos(),
             result.peakBytes()),
         mergeByName(properties));
+  }
+
+  private static CheckOutcome check(ReplicaLag lag, History history, int event) {
+    if (lag.stuckNanos() == 0 || lag.excuse().isPresent()) {
+      return new CheckOutcome(List.of(), lag.claim(), null);
+    }
+    String advice =
+        lag.position() == 0
+            ? "If this node holds no data, list it under 'witnesses' in the system file."
+            : "If followers may defer applying entries, set 'skip-checks: [catch-up]'.";
+    Finding finding =
+        new FindingFactory(history)
+            .violation(ReplicaAnomaly.STUCK_REPLICA, "", lag::claim, event)
+            .with(About.NOTHING.withNodes(lag.node()).withEntries(lag.position()))
+            .withLines(List.of(advice));
+    return new CheckOutcome(List.of(finding), "", null);
   }
 
   private static String propertyViolatedBy(Finding finding) {
@@ -253,7 +277,7 @@ public final class ReplicaChecker implements Checker {
     if (divergence != null) {
       about = divergence.revision() > 0 ? about.withRevisions(divergence.revision()) : about;
       for (ReplicaReport.Difference each : divergence.examples()) {
-        lines.add("%s on %s: %s".formatted(each.key(), outlier.node(), each.outlier()));
+        lines.add("%s on %s: %s".formatted(each.key(), outlier.node(), each.deviant()));
         lines.add("%s on %s: %s".formatted(each.key(), reference.node(), each.reference()));
       }
     }

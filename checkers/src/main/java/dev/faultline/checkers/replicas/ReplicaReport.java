@@ -1,16 +1,13 @@
 package dev.faultline.checkers.replicas;
 
-import static dev.faultline.checkers.json.Members.elements;
-import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.text;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Records;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The state of each node after a run. The nodes are read one after another, in rounds, until they
@@ -66,8 +63,8 @@ public record ReplicaReport(
    */
   public record Divergence(long revision, boolean isFirst, long keys, List<Difference> examples) {}
 
-  /** The values of a key on the two nodes of a conflict. */
-  public record Difference(String key, String outlier, String reference) {}
+  /** The values of a key on the outlier and the reference of a conflict. */
+  public record Difference(String key, String deviant, String reference) {}
 
   public ReplicaReport {
     rounds = List.copyOf(rounds);
@@ -117,78 +114,12 @@ public record ReplicaReport(
    * @param role the role of the nodes; empty for those that get the workload's clients
    */
   public Json json(String role) {
-    Json.Obj stored =
-        new Json.Obj(Map.of("hasRevisions", Json.of(hasRevisions)))
-            .with("rounds", array(rounds, round -> array(round, ReplicaReport::json)));
-    if (!role.isEmpty()) {
-      stored = stored.with("role", Json.of(role));
-    }
-    if (failure.isPresent()) {
-      stored = stored.with("failure", Json.of(failure.get()));
-    }
-    return divergence.isPresent() ? stored.with("divergence", json(divergence.get())) : stored;
-  }
-
-  private static Json json(Sample sample) {
-    return new Json.Obj(Map.of("node", Json.of(sample.node)))
-        .with("position", Json.of(sample.position))
-        .with("digest", Json.of(sample.digest))
-        .with("keys", Json.of(sample.keys));
-  }
-
-  private static Json json(Divergence divergence) {
-    return new Json.Obj(Map.of("revision", Json.of(divergence.revision)))
-        .with("isFirst", Json.of(divergence.isFirst))
-        .with("keys", Json.of(divergence.keys))
-        .with(
-            "examples",
-            array(
-                divergence.examples,
-                each ->
-                    new Json.Obj(Map.of("key", Json.of(each.key)))
-                        .with("deviant", Json.of(each.outlier))
-                        .with("reference", Json.of(each.reference))));
-  }
-
-  private static <T> Json array(List<T> values, Function<T, Json> json) {
-    return new Json.Array(values.stream().map(json).toList());
+    Json.Obj stored = Records.toJson(this);
+    return role.isEmpty() ? stored : stored.with("role", Json.of(role));
   }
 
   /** Parses the result of {@link #json(String)}. */
   public static ReplicaReport of(Json stored) {
-    return new ReplicaReport(
-        Json.of(true).equals(member(stored, "hasRevisions")),
-        elements(stored, "rounds").stream()
-            .map(round -> elements(round).stream().map(ReplicaReport::sample).toList())
-            .toList(),
-        member(stored, "divergence") instanceof Json.Obj found
-            ? Optional.of(divergence(found))
-            : Optional.empty(),
-        member(stored, "failure") instanceof Json.Text(String text)
-            ? Optional.of(text)
-            : Optional.empty());
-  }
-
-  private static Sample sample(Json stored) {
-    return new Sample(
-        text(stored, "node"),
-        text(stored, "position"),
-        text(stored, "digest"),
-        number(stored, "keys"));
-  }
-
-  private static Divergence divergence(Json stored) {
-    return new Divergence(
-        number(stored, "revision"),
-        Json.of(true).equals(member(stored, "isFirst")),
-        number(stored, "keys"),
-        elements(stored, "examples").stream()
-            .map(each ->
-                new Difference(text(each, "key"), text(each, "deviant"), text(each, "reference")))
-            .toList());
-  }
-
-  private static long number(Json stored, String name) {
-    return member(stored, name) instanceof Json.Int(long number) ? number : 0;
+    return Records.read(stored, ReplicaReport.class);
   }
 }

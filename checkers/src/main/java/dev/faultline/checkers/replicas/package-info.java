@@ -13,7 +13,7 @@
  * <p>If nodes report their state, the history also has a {@link
  * dev.faultline.checkers.replicas.StateSample} of each, several times a second. Samples are not
  * simultaneous, so they are compared only by term or by position, never by time. A node that does
- * not catch up is recorded as a {@link dev.faultline.checkers.replicas.ReplicaLag}.
+ * not catch up is a {@link dev.faultline.checkers.recovery.ReplicaLag}.
  */
 @NullMarked
 package dev.faultline.checkers.replicas;

@@ -10,6 +10,7 @@ import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
@@ -119,6 +120,8 @@ public final class StatsChecker implements Checker {
       properties.addAll(service.apply(history));
     }
     properties.addAll(new FaultProperties(history, faults).all(requestedFaults));
+    nemesisEvents(history, Fact.FUNCTION)
+        .forEach(event -> properties.addAll(RestartProperties.of(history, event)));
     nemesisEvents(history, Property.EVENT_FUNCTION)
         .forEach(event -> properties.add(Property.of(history.value(event))));
     // A later property replaces an earlier one with its name.

@@ -3,6 +3,7 @@ package dev.faultline.checkers.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +59,10 @@ class LivenessJudgeTest {
   void aStallIsExcusedIfAndOnlyIfTheMajorityMayBeNoQuorum() {
     int healthy = 0b00111;
     for (int campaigned = 0; campaigned < 32; campaigned++) {
-      MemberKinds members = new MemberKinds();
+      List<String> known = new ArrayList<>();
       for (int node = 0; node < 5; node++) {
         if ((campaigned & (1 << node)) != 0) {
-          members.votes("n" + node);
+          known.add("n" + node);
         }
       }
       boolean mayLackQuorum = false;
@@ -70,8 +71,15 @@ class LivenessJudgeTest {
             (voters & campaigned) == campaigned
                 && 2 * Integer.bitCount(voters & healthy) <= Integer.bitCount(voters);
       }
-      assertThat(members.excuseStall(List.of("n0", "n1", "n2"), List.of("n3", "n4")).isPresent())
-          .isEqualTo(mayLackQuorum);
+      WaitFact.Majority majority =
+          new WaitFact.Majority(
+              List.of("n0", "n1", "n2"),
+              List.of("n3", "n4"),
+              known,
+              List.of(),
+              0,
+              Optional.empty());
+      assertThat(ProgressView.excuseVoters(majority).isPresent()).isEqualTo(mayLackQuorum);
     }
   }
 

@@ -53,7 +53,7 @@ class RecoveryCheckerTest {
   @Test
   void aStallIsAViolationAlthoughHealingEndedIt() {
     String stall = "{\"nodes\":[\"n1\",\"n2\"],\"unreachable\":[\"n3\"],\"sinceNanos\":100000000}";
-    Script script = new Script().at(30_100).nemesis(StalledMajority.FUNCTION, stall);
+    Script script = new Script().at(30_100).nemesis("stalled-majority", stall);
     CheckResult result = check(script.phase("heal").phase("recovered"));
     Sentences.check(RecoveryChecker.Failure.STALLED_MAJORITY, result);
   }

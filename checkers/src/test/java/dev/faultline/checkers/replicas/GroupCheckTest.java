@@ -57,7 +57,7 @@ class GroupCheckTest {
   private static StateSample sample(String step) {
     String[] words = step.split(" @?", -1);
     OptionalLong none = OptionalLong.empty();
-    boolean isConfirmed = !step.endsWith("?");
+    boolean isChanging = step.endsWith("?");
     return step.contains("@")
         ? new StateSample(
             words[0],
@@ -66,8 +66,8 @@ class GroupCheckTest {
             none,
             OptionalLong.of(Long.parseLong(words[1])),
             words[2],
-            true,
-            isConfirmed,
+            false,
+            isChanging,
             false)
         : new StateSample(
             words[0],
@@ -76,8 +76,8 @@ class GroupCheckTest {
             none,
             none,
             "",
-            isConfirmed,
-            true,
+            isChanging,
+            false,
             step.endsWith("!"));
   }
 

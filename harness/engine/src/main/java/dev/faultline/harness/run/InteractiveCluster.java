@@ -2,6 +2,7 @@ package dev.faultline.harness.run;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -23,8 +24,6 @@ import dev.faultline.harness.run.lifecycle.RestartSetup;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Capability;
-import dev.faultline.nemeses.NodeStatus;
-import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
@@ -201,7 +200,7 @@ public final class InteractiveCluster implements AutoCloseable {
             // One query per node.
             onLoop(() -> new ClusterWatch(environment.scheduler(), cluster).pollStatus()))
         .leader()
-        .map(NodeStatus::node);
+        .map(StatusPoll.Status::node);
   }
 
   /**

@@ -9,7 +9,7 @@
  * dev.faultline.harness.loop.Scheduler}. Every step has a deadline, so a hung client, node or fault
  * cannot hang the run.
  *
- * <p>{@code RecoveryWait} defines recovery. The final reads are made even if the cluster did not
+ * <p>{@code RecoveryView} defines recovery. The final reads are made even if the cluster did not
  * recover. The workload's verdict is VALID only if the reads could have revealed a violation
  * ({@code Observations}).
  *

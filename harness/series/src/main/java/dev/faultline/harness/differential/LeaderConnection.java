@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.Message;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Shortfall;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
@@ -113,7 +114,7 @@ final class LeaderConnection {
         .until(
             () -> watch.pollStatus(liveNodes),
             running.start().readyTimeout(),
-            view -> view.unmetCondition(0, liveNodes))
+            view -> Shortfall.describe(view.shortfall(0)))
         .thenAccept(view -> leader = view.leader().orElseThrow().node());
   }
 

@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.run.events.RunEvent.Asserted;
@@ -29,7 +30,6 @@ import dev.faultline.harness.run.events.RunEvent.Stored;
 import dev.faultline.harness.run.events.RunEvent.Unrecovered;
 import dev.faultline.harness.run.events.RunEvent.VersionChanged;
 import dev.faultline.nemeses.Damage;
-import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.results.WallClockAnchor;
 import java.time.Instant;
 import java.util.List;
@@ -57,11 +57,8 @@ public final class NemesisEvents {
       case FaultStopped fault -> event(timeNanos, "stop", fault.value());
       case MainPhaseBegan main -> phase(timeNanos, mainPhase(main));
       case PhaseBegan(String name) -> phase(timeNanos, value(name));
-      case Recovered(long nanos, List<String> nodes) ->
-          phase(
-              timeNanos,
-              withUnlessEmpty(
-                  value(Phase.RECOVERED).with("nanos", Json.of(nanos)), Phase.NOT_SERVING, nodes));
+      case Recovered(long nanos) ->
+          phase(timeNanos, value(Phase.RECOVERED).with("nanos", Json.of(nanos)));
       case Unrecovered unrecovered -> phase(timeNanos, unrecovered(unrecovered));
       case Stopped(Cause cause, String reason) ->
           phase(
@@ -75,7 +72,7 @@ public final class NemesisEvents {
       case Refused(NodeExit exit, String after) ->
           phase(timeNanos, exit(Phase.REFUSED, exit).with("after", Json.of(after)));
       case Elected elected -> phase(timeNanos, leadership("leader", elected.leader()));
-      case Deposed(NodeStatus leader) -> phase(timeNanos, leadership("deposed", leader));
+      case Deposed(StatusPoll.Status leader) -> phase(timeNanos, leadership("deposed", leader));
     };
   }
 
@@ -118,21 +115,21 @@ public final class NemesisEvents {
         value(Phase.MAIN)
             .with("faults", array(main.faults()))
             .with("rate", Json.of(Math.round(main.rate())));
-    return withUnlessEmpty(value, StatsChecker.TRIGGERED_STEPS, main.triggeredSteps());
+    return main.triggeredSteps().isEmpty()
+        ? value
+        : value.with(StatsChecker.TRIGGERED_STEPS, array(main.triggeredSteps()));
   }
 
   private static Json.Obj unrecovered(Unrecovered event) {
-    Json.Obj value =
-        value(Phase.UNRECOVERED)
-            .with(Phase.UNMET_CONDITION, Json.of(event.unmetCondition()))
-            .with(Phase.NODES, array(event.nodes()))
-            .with(Phase.SCHEDULING_DELAY, Json.of(event.schedulingDelayNanos()))
-            .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(event.tasksPerProcessor())));
-    return event.excuse().map(each -> each.addTo(value, Phase.INCONCLUSIVE_REASON)).orElse(value);
+    return value(Phase.UNRECOVERED)
+        .with(Phase.UNMET_CONDITION, Json.of(event.unmetCondition()))
+        .with(Phase.FAILED_FAULT, Json.of(event.failedFault()))
+        .with(Phase.SCHEDULING_DELAY, Json.of(event.schedulingDelayNanos()))
+        .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(event.tasksPerProcessor())));
   }
 
   /** Leaves out the term 0 of a node that reports none. */
-  private static Json.Obj leadership(String phase, NodeStatus leader) {
+  private static Json.Obj leadership(String phase, StatusPoll.Status leader) {
     Json.Obj value = value(phase, leader.node());
     return leader.term() == 0 ? value : value.with("term", Json.of(leader.term()));
   }
@@ -170,10 +167,6 @@ public final class NemesisEvents {
         .with("file", Json.of(damage.file()))
         .with("bytes", new Json.Array(ranges))
         .with("damage", Json.of(damage.description()));
-  }
-
-  private static Json.Obj withUnlessEmpty(Json.Obj value, String member, List<String> texts) {
-    return texts.isEmpty() ? value : value.with(member, array(texts));
   }
 
   public static Json array(List<String> texts) {

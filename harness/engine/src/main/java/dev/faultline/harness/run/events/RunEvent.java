@@ -4,11 +4,10 @@ import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.nemeses.Damage;
-import dev.faultline.nemeses.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,18 +37,12 @@ public sealed interface RunEvent {
   record PhaseBegan(String phase) implements Stored {}
 
   /** The cluster has recovered, {@code nanos} after healing began. */
-  record Recovered(long nanos, List<String> notServing) implements Stored {}
+  record Recovered(long nanos) implements Stored {}
 
-  /**
-   * The cluster did not recover in time.
-   *
-   * @param nodes the nodes that the unmet condition concerns
-   * @param excuse any reason why the system is not to blame
-   */
+  /** The run has given up waiting for recovery, in these circumstances. */
   record Unrecovered(
       String unmetCondition,
-      List<String> nodes,
-      Optional<Excuse> excuse,
+      String failedFault,
       long schedulingDelayNanos,
       double tasksPerProcessor)
       implements Stored {}
@@ -100,14 +93,14 @@ public sealed interface RunEvent {
   /** A node has exited after a "corruption" or a "rollback", which is allowed. */
   record Refused(NodeExit exit, String after) implements Stored {}
 
-  /** The statuses of the nodes that answered a poll, and whether any is being replaced. */
-  record Polled(List<NodeStatus> statuses, boolean hasNonMembers) implements RunEvent {}
+  /** The answers to a poll for the leader. */
+  record Polled(StatusPoll poll) implements RunEvent {}
 
   /** A new leader was observed. It lacks a term if it reports none, or its predecessor's. */
-  record Elected(NodeStatus leader, boolean lacksTerm) implements Stored {}
+  record Elected(StatusPoll.Status leader, boolean lacksTerm) implements Stored {}
 
   /** A former leader no longer claims leadership, which may be long after it was replaced. */
-  record Deposed(NodeStatus leader) implements Stored {}
+  record Deposed(StatusPoll.Status leader) implements Stored {}
 
   /** Whether a wait for progress now reduces the load. */
   record LoadReduced(boolean isReduced) implements RunEvent {}

@@ -1,6 +1,8 @@
 package dev.faultline.harness.run.events;
 
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.recovery.Liveness;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
@@ -26,6 +28,7 @@ public final class RunLog {
   private final Scheduler scheduler;
   private final Recorder history;
   private final RunState state = new RunState();
+  private final Liveness liveness = new Liveness();
   private final Map<Class<?>, List<Consumer<RunEvent>>> viewsByType = new HashMap<>();
   private final List<Consumer<Event>> historyViews = new ArrayList<>();
 
@@ -43,6 +46,11 @@ public final class RunLog {
     return state;
   }
 
+  /** Returns the view of the stored events that judges the waits of the run. */
+  public Liveness liveness() {
+    return liveness;
+  }
+
   /** Passes all further events of the record class {@code type} to {@code view}. */
   public <E extends Record & RunEvent> void on(Class<E> type, Consumer<E> view) {
     viewsByType
@@ -50,7 +58,7 @@ public final class RunLog {
         .add(event -> view.accept(type.cast(event)));
   }
 
-  /** Passes all further events that the history stores to {@code view}, in their stored form. */
+  /** Passes all further stored events but facts to {@code view}, in their stored form. */
   public void onStored(Consumer<Event> view) {
     historyViews.add(view);
   }
@@ -68,10 +76,17 @@ public final class RunLog {
     if (event instanceof Stored stored) {
       Event entry = NemesisEvents.of(scheduler.nowNanos(), stored);
       history.record(entry);
-      historyViews.forEach(view -> view.accept(entry));
+      liveness.add(entry);
+      if (!(entry.isNemesis() && entry.f().equals(Fact.FUNCTION))) {
+        historyViews.forEach(view -> view.accept(entry));
+      }
     }
     state.apply(scheduler.nowNanos(), event);
     viewsByType.getOrDefault(event.getClass(), List.of()).forEach(view -> view.accept(event));
+  }
+
+  public void record(Fact fact) {
+    append(new RunEvent.Observed(Fact.FUNCTION, fact.json()));
   }
 
   /** Appends {@code event} in a task of its own. Any thread may call this. */

@@ -106,9 +106,9 @@ public final class RunState {
     return hasEnded;
   }
 
-  /** Returns the excuse of a system on which a fault could not be injected or removed. */
-  public Optional<Excuse> failedFaultExcuse() {
-    return failedFault.map(failed -> Excuse.Kind.FAILED_FAULT.because(failed.reason()));
+  /** Returns the reason of the {@link #failedFault}; empty if there is none. */
+  public String failedFaultReason() {
+    return failedFault.map(FaultFailed::reason).orElse("");
   }
 
   /** Returns anything but an active fault that explains a lack of progress now. */
@@ -121,6 +121,6 @@ public final class RunState {
     }
     return isSettingUp || !damaged.isEmpty()
         ? Optional.of(Excuse.Kind.DISTURBED.because("a node was corrupted or being set up"))
-        : failedFaultExcuse();
+        : failedFault.map(failed -> Excuse.Kind.FAILED_FAULT.because(failed.reason()));
   }
 }

@@ -3,7 +3,12 @@ package dev.faultline.harness.run.health;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Ordering;
 import dev.faultline.checkers.recovery.LivenessJudge;
+import dev.faultline.checkers.recovery.RoleHealth;
+import dev.faultline.checkers.recovery.Shortfall;
+import dev.faultline.checkers.recovery.StatusPoll;
+import dev.faultline.checkers.recovery.StatusPoll.Status;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NotMemberException;
 import dev.faultline.harness.loop.Defects;
@@ -17,24 +22,23 @@ import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Role;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,11 +57,11 @@ public final class ClusterWatch {
   private final Scheduler scheduler;
   private final ManagedCluster cluster;
   private final List<String> clientNodes;
-  private final Map<String, NodeStatus> leadershipClaimsByNode = new HashMap<>();
-  private Optional<NodeStatus> leader = Optional.empty();
+  private final Map<String, Status> leadershipClaimsByNode = new HashMap<>();
+  private Optional<Status> leader = Optional.empty();
 
   private Function<String, CompletionStage<NodeStatus>> statusSource;
-  private boolean watching;
+  private boolean watching = true;
 
   private @Nullable String abandonReason;
 
@@ -74,38 +78,51 @@ public final class ClusterWatch {
   }
 
   /** Queries the status of every client node. Completes when each has responded or timed out. */
-  public CompletionStage<ClusterView> pollStatus() {
+  public CompletionStage<StatusPoll> pollStatus() {
     return pollStatus(clientNodes);
   }
 
   /** Like {@link #pollStatus()}, for the given nodes. */
-  public CompletionStage<ClusterView> pollStatus(List<String> nodes) {
+  public CompletionStage<StatusPoll> pollStatus(List<String> nodes) {
     return queryAll(nodes, STATUS_TIMEOUT, "status of ", statusSource)
-        .thenApply(responses ->
-            new ClusterView(
-                responses.values().stream()
-                    .filter(response -> !response.isCompletedExceptionally())
-                    .map(CompletableFuture::resultNow)
-                    .toList(),
-                responses.values().stream()
-                    .filter(response -> response.state() == Future.State.FAILED)
-                    .map(response -> StageFailure.cause(response.exceptionNow()))
-                    .filter(Defects::isProgrammingError)
-                    .findFirst(),
-                nonMembers(responses)));
+        .thenApply(responses -> {
+          Map<String, Throwable> causes =
+              Maps.transformValues(responses.errors, StageFailure::cause);
+          return new StatusPoll(
+              nodes,
+              responses.values.values().stream().map(ClusterWatch::toAnswer).toList(),
+              Maps.transformValues(
+                  Maps.filterValues(causes, NotMemberException.class::isInstance),
+                  StageFailure::message),
+              causes.values().stream()
+                  .filter(Defects::isProgrammingError)
+                  .map(String::valueOf)
+                  .findFirst());
+        });
   }
 
-  private static Map<String, String> nonMembers(
-      Map<String, CompletableFuture<NodeStatus>> responses) {
-    Map<String, String> reasons = new LinkedHashMap<>();
-    responses.forEach((node, response) -> {
-      if (response.state() == Future.State.FAILED
-          && StageFailure.cause(response.exceptionNow()) instanceof NotMemberException e) {
-        reasons.put(node, StageFailure.message(e));
-      }
-    });
-    return reasons;
+  private static Status toAnswer(NodeStatus status) {
+    return new Status(
+        status.node(),
+        Objects.requireNonNullElse(status.leader(), ""),
+        status.state().role().map(role -> role.name().toLowerCase(Locale.ROOT)).orElse(""),
+        status.term(),
+        status.commitIndex(),
+        Optional.of(status.appliedIndex()).filter(unused -> status.reportsAppliedIndex()),
+        status.state().applied().isPresent());
   }
+
+  /**
+   * Asks each of {@code nodes} for the members. Completes with the lists of those that answered.
+   */
+  public CompletionStage<Map<String, List<String>>> pollMembers(
+      List<String> nodes, Duration timeout) {
+    return queryAll(nodes, timeout, "listing the members on ", cluster::listMembers)
+        .thenApply(lists -> Maps.transformValues(lists.values, Ordering.natural()::sortedCopy));
+  }
+
+  /** The result or else the failure of a query to each node. */
+  record Responses<A>(Map<String, A> values, Map<String, Throwable> errors) {}
 
   /**
    * Sends a query to each of {@code nodes}. Completes with the outcome per node when each has
@@ -113,22 +130,23 @@ public final class ClusterWatch {
    *
    * @param description describes the query in timeout messages, where it precedes the node's name
    */
-  <A> CompletionStage<Map<String, CompletableFuture<A>>> queryAll(
+  <A> CompletionStage<Responses<A>> queryAll(
       List<String> nodes,
       Duration timeout,
       String description,
       Function<String, CompletionStage<A>> query) {
-    Map<String, CompletableFuture<A>> responses =
-        Maps.toMap(
-            nodes,
-            node ->
-                TimedCall.withTimeout(
-                    scheduler, timeout, description + node, () -> query.apply(node)));
-    return CompletableFuture.allOf(
-            responses.values().stream()
-                .map(response -> response.handle((unused, unused2) -> ""))
-                .toArray(CompletableFuture[]::new))
-        .thenApply(unused -> responses);
+    // The answers must be in the order of the nodes, not of their arrival.
+    Responses<A> all = new Responses<>(new LinkedHashMap<>(), new LinkedHashMap<>());
+    CompletionStage<?> done = CompletableFuture.completedFuture(null);
+    for (String node : nodes) {
+      CompletionStage<A> response =
+          TimedCall.withTimeout(scheduler, timeout, description + node, () -> query.apply(node));
+      done =
+          done.thenCompose(unused ->
+              response.handle((value, error) ->
+                  error == null ? all.values.put(node, value) : all.errors.put(node, error)));
+    }
+    return done.thenApply(unused -> all);
   }
 
   /**
@@ -138,39 +156,29 @@ public final class ClusterWatch {
    */
   public <V> CompletionStage<V> until(
       Supplier<CompletionStage<V>> poll, Duration timeout, Function<V, String> unmetCondition) {
-    return until(poll, new LivenessJudge(scheduler.nowNanos(), timeout), unmetCondition);
+    LivenessJudge judge = new LivenessJudge(scheduler.nowNanos(), timeout);
+    return until(
+        poll, () -> !judge.judgeService(scheduler.nowNanos()).isConverging(), unmetCondition);
   }
 
-  /** Polls until the condition is met, or {@code judge} ends the wait. */
+  /** Polls until the condition is met, or the wait {@code isOverdue}. */
   <V> CompletionStage<V> until(
-      Supplier<CompletionStage<V>> poll, LivenessJudge judge, Function<V, String> unmetCondition) {
-    CompletableFuture<V> satisfied = new CompletableFuture<>();
-    pollUntil(poll, judge, unmetCondition, satisfied);
-    return satisfied;
-  }
-
-  private <V> void pollUntil(
       Supplier<CompletionStage<V>> poll,
-      LivenessJudge judge,
-      Function<V, String> unmetCondition,
-      CompletableFuture<V> satisfied) {
-    poll.get()
-        .thenAccept(view -> {
-          String unmet = unmetCondition.apply(view);
+      BooleanSupplier isOverdue,
+      Function<V, String> unmetCondition) {
+    return poll.get()
+        .thenCompose(answer -> {
+          String unmet = unmetCondition.apply(answer);
           if (unmet.isEmpty()) {
-            satisfied.complete(view);
+            return CompletableFuture.completedFuture(answer);
           } else if (abandonReason != null) {
-            satisfied.completeExceptionally(new CancellationException(abandonReason));
-          } else if (!judge.judgeService(scheduler.nowNanos()).isConverging()) {
-            satisfied.completeExceptionally(new TimeoutException(unmet));
-          } else {
-            scheduler.after(
-                POLL_INTERVAL.toNanos(), () -> pollUntil(poll, judge, unmetCondition, satisfied));
+            throw new CancellationException(abandonReason);
+          } else if (isOverdue.getAsBoolean()) {
+            return CompletableFuture.failedFuture(new TimeoutException(unmet));
           }
-        })
-        .exceptionally(defect -> {
-          satisfied.completeExceptionally(defect);
-          return null;
+          return scheduler
+              .delay(POLL_INTERVAL)
+              .thenCompose(unused -> until(poll, isOverdue, unmetCondition));
         });
   }
 
@@ -180,25 +188,18 @@ public final class ClusterWatch {
    */
   public CompletionStage<String> describeUnhealthy(
       List<String> nodes, Predicate<Throwable> isRelevant) {
-    return describeUnhealthy(nodes, isRelevant, new LinkedHashSet<>());
+    return pollHealth(nodes, isRelevant)
+        .thenApply(errors -> new RoleHealth("", errors, Optional.empty()))
+        .thenApply(health -> Shortfall.describe(health.shortfall(ImmutableSet.of())));
   }
 
-  private CompletionStage<String> describeUnhealthy(
-      List<String> nodes, Predicate<Throwable> isRelevant, Set<String> unhealthy) {
+  private CompletionStage<Map<String, String>> pollHealth(
+      List<String> nodes, Predicate<Throwable> isRelevant) {
     return queryAll(nodes, HEALTH_TIMEOUT, "health of ", cluster::checkHealth)
-        .thenApply(responses -> {
-          List<String> failures = new ArrayList<>();
-          responses.forEach((node, response) -> {
-            if (response.isCompletedExceptionally() && isRelevant.test(response.exceptionNow())) {
-              unhealthy.add(node);
-              failures.add(
-                  node
-                      + " is not healthy: "
-                      + Throwables.getRootCause(response.exceptionNow()).getMessage());
-            }
-          });
-          return String.join("; ", failures);
-        });
+        .thenApply(responses ->
+            Maps.transformValues(
+                Maps.filterValues(responses.errors, isRelevant::test),
+                error -> String.valueOf(Throwables.getRootCause(error).getMessage())));
   }
 
   /**
@@ -212,33 +213,30 @@ public final class ClusterWatch {
   /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
   public CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
     return until(
-        () -> describeUnready(roles, damaged, new LinkedHashSet<>()), timeout, unmet -> unmet);
+        () -> pollRoles(roles, damaged),
+        timeout,
+        health -> Shortfall.describe(RoleHealth.shortfall(health, damaged)));
   }
 
-  /**
-   * Polls {@code roles} once, and replaces the contents of {@code unready} with the nodes
-   * concerned.
-   */
-  CompletionStage<String> describeUnready(
-      List<Role> roles, Set<String> damaged, Set<String> unready) {
-    unready.clear();
-    CompletionStage<String> unmet = CompletableFuture.completedFuture("");
+  /** Polls {@code roles} once, without checking the health of {@code damaged} nodes. */
+  CompletionStage<List<RoleHealth>> pollRoles(List<Role> roles, Set<String> damaged) {
+    CompletionStage<List<RoleHealth>> all = CompletableFuture.completedFuture(List.of());
     for (Role role : roles) {
       List<String> expected =
           role.nodes().stream().filter(node -> !damaged.contains(node)).toList();
-      CompletionStage<String> roleUnmet =
-          describeUnhealthy(expected, failure -> true, unready)
-              .thenCompose(unhealthy ->
-                  unhealthy.isEmpty() && role.reportsLeader()
+      CompletionStage<RoleHealth> health =
+          pollHealth(expected, failure -> true)
+              .thenCompose(errors ->
+                  errors.isEmpty() && role.reportsLeader()
                       ? pollStatus(role.nodes())
-                          .thenApply(
-                              view -> view.without(damaged).unmetCondition(1, expected, unready))
-                          .thenApply(missing ->
-                              missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
-                      : CompletableFuture.completedFuture(unhealthy));
-      unmet = unmet.thenCombine(roleUnmet, (first, next) -> first.isEmpty() ? next : first);
+                          .thenApply(poll -> new RoleHealth(role.name(), errors, Optional.of(poll)))
+                      : CompletableFuture.completedFuture(
+                          new RoleHealth(role.name(), errors, Optional.empty())));
+      all =
+          all.thenCombine(
+              health, (earlier, next) -> Stream.concat(earlier.stream(), Stream.of(next)).toList());
     }
-    return unmet;
+    return all;
   }
 
   public boolean isAbandoned() {
@@ -252,41 +250,36 @@ public final class ClusterWatch {
 
   /** Starts polling for leader changes, and appends the polls and the changes to {@code log}. */
   public void watchLeader(RunLog log) {
-    watching = true;
-    pollLeaderAndReschedule(log);
-  }
 
-  private void pollLeaderAndReschedule(RunLog log) {
     if (!watching) {
       return;
     }
     pollStatus()
         .whenComplete((view, unused) -> {
           if (watching) {
-            log.append(new Polled(view.statuses(), !view.nonMembers().isEmpty()));
-            view.statuses().forEach(status -> detectStepDown(status, log));
+            log.append(new Polled(view));
+            view.answers().forEach(status -> detectStepDown(status, log));
             view.leader()
                 .ifPresent(observedLeader -> detectLeaderChange(observedLeader, view, log));
           }
-          scheduler.after(POLL_INTERVAL.toNanos(), () -> pollLeaderAndReschedule(log));
+          scheduler.after(POLL_INTERVAL.toNanos(), () -> watchLeader(log));
         });
   }
 
-  private void detectStepDown(NodeStatus status, RunLog log) {
-    NodeStatus earlierClaim = leadershipClaimsByNode.get(status.node());
-    if (earlierClaim != null
-        && !(status.claimsLeadership() && status.term() == earlierClaim.term())) {
+  private void detectStepDown(Status status, RunLog log) {
+    Status earlierClaim = leadershipClaimsByNode.get(status.node());
+    if (earlierClaim != null && !(status.leads() && status.term() == earlierClaim.term())) {
       leadershipClaimsByNode.remove(status.node());
       log.append(new Deposed(earlierClaim));
     }
   }
 
-  private void detectLeaderChange(NodeStatus observedLeader, ClusterView view, RunLog log) {
+  private void detectLeaderChange(Status observedLeader, StatusPoll view, RunLog log) {
     if (leader.isPresent() && !supersedes(observedLeader, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
     boolean lacksTerm =
-        !observedLeader.reportsTerm()
+        observedLeader.term() == 0
             || (leader.isPresent() && leader.get().term() == observedLeader.term());
     leader = Optional.of(observedLeader);
     leadershipClaimsByNode.put(observedLeader.node(), observedLeader);
@@ -301,12 +294,12 @@ public final class ClusterWatch {
    * one. etcd reports the term of the last entry that it applied, so a new leader shows its
    * predecessor's term until its own first entry is committed.
    */
-  private static boolean supersedes(NodeStatus observedLeader, NodeStatus last, ClusterView view) {
+  private static boolean supersedes(Status observedLeader, Status last, StatusPoll view) {
     return observedLeader.term() > last.term()
         || (observedLeader.term() == last.term()
             && observedLeader.term() <= MAX_PLACEHOLDER_TERM
-            && view.statuses().stream()
-                .filter(NodeStatus::claimsLeadership)
+            && view.answers().stream()
+                .filter(Status::leads)
                 .noneMatch(status -> status.node().equals(last.node())));
   }
 
@@ -314,104 +307,7 @@ public final class ClusterWatch {
     watching = false;
   }
 
-  public Optional<NodeStatus> leader() {
+  public Optional<Status> leader() {
     return leader;
-  }
-
-  /**
-   * The statuses of a cluster's nodes from one poll.
-   *
-   * @param statuses one status for each node that responded
-   * @param defect a programming error that one of the queries threw
-   * @param nonMembers the nodes that were not queried because they are being replaced, each with a
-   *     sentence that says so
-   */
-  public record ClusterView(
-      List<NodeStatus> statuses, Optional<Throwable> defect, Map<String, String> nonMembers) {
-
-    public ClusterView {
-      statuses = List.copyOf(statuses);
-    }
-
-    public Optional<NodeStatus> leader() {
-      return statuses.stream()
-          .filter(NodeStatus::claimsLeadership)
-          .max(Comparator.comparingLong(NodeStatus::term));
-    }
-
-    /** Leaves out the statuses of {@code damaged} nodes, unless one of them is the only leader. */
-    ClusterView without(Set<String> damaged) {
-      boolean hasOtherLeader =
-          statuses.stream()
-              .anyMatch(status -> status.claimsLeadership() && !damaged.contains(status.node()));
-      return new ClusterView(
-          statuses.stream()
-              .filter(status ->
-                  !damaged.contains(status.node())
-                      || (status.claimsLeadership() && !hasOtherLeader))
-              .toList(),
-          defect,
-          nonMembers);
-    }
-
-    long highestCommit() {
-      return statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
-    }
-
-    private List<NodeStatus> statusesNotFollowingLeader() {
-      String leaderName = leader().map(NodeStatus::node).orElse("");
-      return statuses.stream()
-          .filter(status ->
-              !leaderName.equals(status.leader()) && !NodeStatus.UNNAMED.equals(status.leader()))
-          .toList();
-    }
-
-    /**
-     * Describes what is still missing before all {@code nodes} follow one leader and have applied
-     * {@code index}. Returns an empty string if nothing is missing. The position in a {@linkplain
-     * NodeStatus#state state} is not awaited, because it may start at 0 and skip entries.
-     */
-    public String unmetCondition(long index, List<String> nodes) {
-      return unmetCondition(index, nodes, new LinkedHashSet<>());
-    }
-
-    /** Also adds the nodes that the description names to {@code named}. */
-    String unmetCondition(long index, List<String> nodes, Set<String> named) {
-      List<String> silent =
-          nodes.stream()
-              .filter(node -> !nonMembers.containsKey(node))
-              .filter(node -> statuses.stream().noneMatch(status -> status.node().equals(node)))
-              .toList();
-      List<String> missing = new ArrayList<>(Maps.filterKeys(nonMembers, nodes::contains).values());
-      named.addAll(silent);
-      nodes.stream().filter(nonMembers::containsKey).forEach(named::add);
-      if (!silent.isEmpty()) {
-        missing.add("no answer from " + String.join(", ", silent));
-      }
-      if (leader().isEmpty()) {
-        missing.add("no node leads");
-      } else if (!statusesNotFollowingLeader().isEmpty()) {
-        named.add(leader().get().node());
-        statusesNotFollowingLeader().forEach(status -> named.add(status.node()));
-        missing.add(
-            leader().get().node()
-                + " leads, but not for "
-                + String.join(
-                    ", ", statusesNotFollowingLeader().stream().map(NodeStatus::node).toList()));
-      }
-      for (NodeStatus status : statuses) {
-        if (status.state().applied().isEmpty() && status.appliedIndex() < index) {
-          named.add(status.node());
-          missing.add(
-              String.format(
-                  Locale.ROOT,
-                  "%s has applied %,d of %,d entries",
-                  status.node(),
-                  status.appliedIndex(),
-                  index));
-        }
-      }
-      return String.join("; ", missing);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.health;
 
-import dev.faultline.harness.run.events.RunEvent.Polled;
+import dev.faultline.checkers.recovery.Positions;
+import dev.faultline.checkers.recovery.StatusPoll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,14 +37,14 @@ final class MembershipAgreement {
     behind.clear();
   }
 
-  void observe(Polled poll) {
-    if (poll.hasNonMembers()) {
+  void observe(StatusPoll poll) {
+    if (!poll.nonMembers().isEmpty()) {
       membersChanging();
     }
     if (isReached()) {
       return;
     }
-    Positions positions = Positions.of(poll.statuses());
+    Positions positions = poll.positions();
     if (behind.removeIf(
             node ->
                 (isWitness.test(node) && positions.applied().containsKey(node))
@@ -51,7 +52,7 @@ final class MembershipAgreement {
         && behind.isEmpty()) {
       remainingRounds--;
     }
-    if (behind.isEmpty() && poll.statuses().size() == nodes.size()) {
+    if (behind.isEmpty() && poll.answers().size() == nodes.size()) {
       target = positions.target();
       behind.addAll(nodes);
       // Without positions, only the initial members can be relied on.

@@ -2,60 +2,48 @@ package dev.faultline.harness.run.health;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Maps;
-import dev.faultline.checkers.history.OperationError;
-import dev.faultline.checkers.recovery.Excuse;
-import dev.faultline.checkers.recovery.LivenessJudge;
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.faults.Fact;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.recovery.Liveness;
+import dev.faultline.checkers.recovery.RecoveryView;
+import dev.faultline.checkers.recovery.Reply;
+import dev.faultline.checkers.recovery.ServiceLevel;
+import dev.faultline.checkers.recovery.StatusPoll;
+import dev.faultline.checkers.recovery.WaitFact;
+import dev.faultline.checkers.recovery.WaitFact.Probes;
+import dev.faultline.checkers.recovery.WaitFact.Stage;
 import dev.faultline.checkers.service.ClientErrors;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.run.events.RunEvent.FaultStarted;
 import dev.faultline.harness.run.events.RunLog;
-import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
-import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.log.LogOperation;
 import dev.faultline.workloads.objects.QueueOperation;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until the cluster has observably recovered after all faults were healed: there is one
- * leader, and every node has applied the highest index known to be committed at the time of
- * healing. If nodes do not report their applied index, the leader must accept a write over a new
- * connection.
- *
- * <p>If nodes report no status at all, as many of them as {@linkplain ServiceBaseline before the
- * faults} must accept a write, serve a read, and respond.
- *
- * <p>All this applies to the nodes that get clients. Any other role must first be as ready as it
- * was at the start. The {@link LivenessJudge} decides when to give up. Confined to the scheduler's
- * thread.
+ * Polls and probes a healed cluster, and records the answers, until the {@link RecoveryView} finds
+ * it recovered or gives up. Confined to the scheduler's thread.
  */
 public final class RecoveryWait {
-
-  /**
-   * The key for probe operations. No workload uses it, so the probes need not appear in the
-   * history.
-   */
-  static final String PROBE_KEY = "faultline-recovery";
 
   private static final Duration MAX_PROBE_PAUSE = Duration.ofSeconds(3);
 
@@ -65,7 +53,7 @@ public final class RecoveryWait {
   /** One outage delays many concurrent operations, so only those that do not overlap count. */
   private static final int MIN_SLOW_SUCCESSES = 3;
 
-  private static final Operation READ = new Operation.Read(PROBE_KEY);
+  private static final Operation READ = new Operation.Read(Liveness.PROBE_KEY);
 
   private final Cluster cluster;
 
@@ -80,42 +68,16 @@ public final class RecoveryWait {
   private final Duration shortTimeout;
   private final ClusterWatch watch;
   private final Operation fallbackProbe;
-  private final ServiceBaseline baseline;
+  private final RunLog log;
+  private final RecoveryView view;
   private final Scheduler scheduler;
   private final Trickle trickle;
-  private final DriverStalls driverStalls = new DriverStalls();
-  private final DriverDiagnosis diagnosis;
-
-  /** The nodes that the last unmet condition concerns. */
-  private final Set<String> unrecovered = new LinkedHashSet<>();
-
-  /** Judges the wait for a write through the leader; null until that begins. */
-  private @Nullable LivenessJudge leaderJudge;
-
-  /** The nodes on which the probe succeeded when the run began. */
-  private final Set<String> probeWorksOn = new LinkedHashSet<>();
-
-  /** The best service that each node has given to the workload's clients since healing. */
-  private final Map<String, ServiceLevel> levelsSinceHealing = new LinkedHashMap<>();
 
   private long healedNanos = Long.MAX_VALUE;
   private int slowSuccesses;
   private long lastSlowSuccessNanos;
   private long probeValue;
   private boolean allowsLag;
-  private boolean wasLastProbeUnanswered;
-  private boolean wasLastWriteUnanswered;
-
-  private Optional<Excuse> excuse = Optional.empty();
-  private List<String> notServing = List.of();
-
-  /**
-   * The result of a probe on one node.
-   *
-   * @param error empty if the probe succeeded
-   * @param isDefect whether the error is a bug in the client
-   */
-  private record ProbeResult(Operation probe, ServiceLevel level, String error, boolean isDefect) {}
 
   /**
    * Creates a recovery check.
@@ -136,22 +98,16 @@ public final class RecoveryWait {
     this.scheduler = log.scheduler();
     this.damaged = log.state().damagedNodes();
     this.trickle = trickle;
-    this.diagnosis = new DriverDiagnosis(scheduler);
+    this.log = log;
+    this.view = log.liveness().recovery();
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.shortSource = shortSource;
     this.longSource = longSource;
     this.shortTimeout = shortTimeout;
     this.watch = watch;
-    this.baseline = new ServiceBaseline(nodes.size());
+
     log.onCompleted(this::observe);
-    log.on(
-        FaultStarted.class,
-        fault -> {
-          if (fault.isInjected()) {
-            baseline.faultsBegin();
-          }
-        });
   }
 
   /** Probes every node before any fault. Completes when all have responded or timed out. */
@@ -159,48 +115,37 @@ public final class RecoveryWait {
     if (reportsStatus()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (probesByHealthCheckOnly()) { // Every node has passed its health check during startup.
-      baseline.observe(nodes, ServiceLevel.READS);
-    }
-    Operation probe = nextProbe();
-    return probe(nodes, probe)
-        .thenAccept(results -> {
-          ServiceLevel level = ServiceLevel.requiredBy(probe);
-          probeWorksOn.addAll(nodesServingAtLeast(level, results));
-          baseline.observe(probeWorksOn, level);
-          baseline.observe(
-              nodesServingAtLeast(ServiceLevel.RESPONDS, results), ServiceLevel.RESPONDS);
-        });
+    // Every node has passed its health check during startup.
+    log.record(new WaitFact.BaselineBegan(nodes, probesByHealthCheckOnly()));
+    return probe(nodes, nextProbe())
+        .thenApply(WaitFact.BaselineProbes::new)
+        .thenAccept(log::record);
   }
 
   private void observe(FinishedOperation finished) {
-    if (finished.invokedNanos() >= healedNanos) {
-      if (finished.wasServed()
-          && finished.invokedNanos() >= lastSlowSuccessNanos
-          && finished.completedNanos() - finished.invokedNanos() > shortTimeout.toNanos()) {
-        slowSuccesses++;
-        lastSlowSuccessNanos = finished.completedNanos();
-      }
-      diagnosis.observe(finished.node(), finished.outcome());
-      driverStalls.observe(finished.node(), finished.operation().isReadOnly(), finished.outcome());
-      if (!finished.operation().isReadOnly() && !(finished.outcome() instanceof Outcome.Fail)) {
-        wasLastWriteUnanswered = finished.outcome() instanceof Outcome.Info;
-        if (wasLastWriteUnanswered && leaderJudge != null) {
-          leaderJudge.writeUnanswered();
-        }
-      }
+    Operation operation = finished.operation();
+    String kind = OutcomeCounts.kindOf(operation.f(), operation.value());
+    if (log.liveness().lacksDeclaration(kind)) {
+      log.record(declare(kind, operation));
     }
-    if (reportsStatus()) {
-      return;
+    if (finished.wasServed()
+        && finished.invokedNanos() >= Math.max(healedNanos, lastSlowSuccessNanos)
+        && finished.completedNanos() - finished.invokedNanos() > shortTimeout.toNanos()) {
+      slowSuccesses++;
+      lastSlowSuccessNanos = finished.completedNanos();
     }
-    if (healedNanos == Long.MAX_VALUE) {
-      baseline.observe(finished);
-    } else if (finished.invokedNanos() >= healedNanos) {
-      levelsSinceHealing.merge(
-          finished.node(),
-          ServiceLevel.shownBy(finished.operation(), finished.outcome()),
-          Comparators::max);
-    }
+  }
+
+  private static WaitFact.Declared declare(String name, Operation operation) {
+    boolean writes =
+        !(operation instanceof Operation.Other)
+            || operation instanceof StoredOperation
+            || operation instanceof NamedOperation
+            || operation instanceof LogOperation.Send
+            || operation instanceof QueueOperation.Enqueue;
+    boolean isReadOnly = operation.isReadOnly();
+    return new WaitFact.Declared(
+        name, isReadOnly, writes && !isReadOnly ? ServiceLevel.WRITES : ServiceLevel.READS);
   }
 
   /**
@@ -228,57 +173,46 @@ public final class RecoveryWait {
    */
   public CompletionStage<?> await(Duration timeout, Duration healthInterval) {
     healedNanos = scheduler.nowNanos();
-    return watch
-        .until(
-            () -> watch.describeUnready(cluster.roles().supporting(), damaged, unrecovered),
+    return until(
+            Stage.READY,
             timeout.plus(healthInterval),
-            unmet -> unmet)
+            () -> watch.pollRoles(cluster.roles().supporting(), damaged),
+            WaitFact.Readiness::new)
         .thenCompose(unused -> {
           CompletionStage<?> recovered =
               reportsStatus()
                   ? untilCaughtUp(timeout)
-                  : watch.until(
-                      () -> pauseProbes(timeout).thenCompose(paused -> probeAllNodes()),
+                  : until(
+                      Stage.SERVING,
                       probesByHealthCheckOnly() ? timeout.plus(healthInterval) : timeout,
-                      this::shortfall);
+                      () -> pauseProbes(timeout).thenCompose(paused -> probeAllNodes()),
+                      probes -> probes);
           return recovered.thenRun(() -> {}).exceptionallyCompose(this::diagnoseAndFail);
+        });
+  }
+
+  /** Records the answers to {@code ask} until the view finds {@code stage} reached, or gives up. */
+  private <A> CompletionStage<A> until(
+      Stage stage, Duration timeout, Supplier<CompletionStage<A>> ask, Function<A, Fact> toFact) {
+    log.record(new WaitFact.WaitBegan(stage, nodes, timeout.toNanos()));
+    return watch.until(
+        ask,
+        view::isOverdue,
+        answers -> {
+          log.record(toFact.apply(answers));
+          return view.unmetCondition();
         });
   }
 
   private CompletionStage<Void> diagnoseAndFail(Throwable failure) {
     if (!(Throwables.getRootCause(failure) instanceof TimeoutException)
-        || !isSupported(probeOperation())
-        || excuse().isPresent()) {
+        || !isSupported(probeOperation())) {
       return CompletableFuture.failedFuture(failure);
     }
-    List<String> suspects = unrecovered.isEmpty() ? undamaged(nodes) : unrecoveredNodes();
-    return diagnosis
-        .excuse(clients().factory(), suspects, nextProbe(), healedNanos)
-        .thenCompose(found -> {
-          excuse = found;
-          return CompletableFuture.failedFuture(failure);
-        });
-  }
-
-  /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
-  public Optional<Excuse> excuse() {
-    // If clients with an open connection still get answers, a backlog does not explain the probe.
-    return excuse
-        .or(() -> driverStalls.excuse(undamaged(nodes)))
-        .or(() ->
-            leaderJudge != null && wasLastWriteUnanswered && wasLastProbeUnanswered
-                ? leaderJudge.judgeService(scheduler.nowNanos()).excuse()
-                : Optional.empty());
-  }
-
-  /** Returns the nodes that the last failed check concerns. */
-  public List<String> unrecoveredNodes() {
-    return List.copyOf(unrecovered);
-  }
-
-  /** Returns the nodes that served no probe in the last check. */
-  public List<String> notServing() {
-    return notServing;
+    List<String> suspects = view.driverSuspects(scheduler.nowNanos());
+    return Probe.diagnose(scheduler, clients().factory(), suspects, nextProbe())
+        .thenAccept(error -> error.map(WaitFact.ClientError::new).ifPresent(log::record))
+        .thenCompose(unused -> CompletableFuture.failedFuture(failure));
   }
 
   /** Stops requiring that followers apply what was committed. */
@@ -296,246 +230,88 @@ public final class RecoveryWait {
     return probe(nodes, nextProbe());
   }
 
-  private List<String> undamaged(List<String> nodes) {
-    return nodes.stream().filter(node -> !damaged.contains(node)).toList();
-  }
-
-  private CompletionStage<ClusterView> pollUndamagedStatus() {
-    return watch.pollStatus().thenApply(view -> view.without(damaged));
-  }
-
   private CompletionStage<?> untilCaughtUp(Duration timeout) {
-    return pollUndamagedStatus()
+    return watch
+        .pollStatus()
         .thenCompose(atHeal -> {
-          long target = allowsLag ? 0 : Math.max(atHeal.highestCommit(), 1);
-          return watch.until(
-              this::pollUndamagedStatus,
+          long index = allowsLag ? 0 : Math.max(atHeal.without(damaged).positions().committed(), 1);
+          return until(
+              Stage.SERVING,
               timeout,
-              view -> {
-                excuse =
-                    view.defect()
-                        .map(defect ->
-                            Excuse.Kind.CLIENT_BUG.because("the status query threw " + defect));
-                unrecovered.clear();
-                return view.unmetCondition(target, undamaged(nodes), unrecovered);
-              });
+              watch::pollStatus,
+              poll -> new WaitFact.RecoveryPoll(poll, index));
         })
-        .thenCompose(view ->
-            hasShownProgress(view.leader().orElseThrow())
-                    || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
-                ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
-                : untilLeaderServes(timeout));
-  }
-
-  /** Returns whether {@link ClusterView#unmetCondition} has awaited the leader's applied index. */
-  private static boolean hasShownProgress(NodeStatus leader) {
-    return leader.reportsAppliedIndex() && leader.state().applied().isEmpty();
-  }
-
-  /**
-   * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
-   * leader may reject writes.
-   */
-  private CompletionStage<Map<String, ProbeResult>> probeLeader(LivenessJudge judge) {
-    return pollUndamagedStatus()
-        .thenCompose(view -> {
-          Positions.of(view.statuses()).reportTo(judge, scheduler.nowNanos());
-          return probe(
-              view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe());
+        .thenCompose(poll -> {
+          StatusPoll.Status leader = poll.without(damaged).leader().orElseThrow();
+          // Unless it is part of a state, the leader's applied index has shown progress.
+          return (leader.applied().isPresent() && !leader.isState())
+                  || !(probesByHealthCheckOnly() || isSupported(probeOperation()))
+              ? CompletableFuture.<Probes>completedFuture(null)
+              : until(Stage.WRITING, timeout, this::probeLeader, WaitFact.LeaderProbes::new);
         });
   }
 
-  private CompletionStage<Map<String, ProbeResult>> untilLeaderServes(Duration timeout) {
-    LivenessJudge judge = new LivenessJudge(scheduler.nowNanos(), timeout);
-    leaderJudge = judge;
-    return watch.until(
-        () -> probeLeader(judge),
-        judge,
-        results -> {
-          if (wasLastProbeUnanswered) {
-            judge.writeUnanswered();
-          }
-          return describe(nodesWithFailedProbe(results), results);
+  /** The leader is looked up on every attempt, because a replaced leader may reject writes. */
+  private CompletionStage<Probes> probeLeader() {
+    return watch
+        .pollStatus()
+        .thenApply(poll -> poll.without(damaged))
+        .thenCompose(poll -> {
+          log.record(new WaitFact.LeaderPoll(poll.positions()));
+          return probe(poll.leader().map(each -> List.of(each.node())).orElse(nodes), nextProbe());
         });
   }
 
   /** Unanswered probes of every node would outweigh the trickle, and keep queues from draining. */
   private CompletionStage<?> pauseProbes(Duration timeout) {
-    if (!trickle.isActive() || !wasLastProbeUnanswered) {
+    if (!trickle.isActive() || !view.wasLastProbeUnanswered()) {
       return CompletableFuture.completedFuture(null);
     }
     return scheduler.delay(Comparators.min(MAX_PROBE_PAUSE, timeout.dividedBy(MIN_PAUSES)));
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
-  private CompletionStage<Map<String, ProbeResult>> probeAllNodes() {
-    Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(levelsSinceHealing);
-    Operation probe = nextProbe();
-    return probe(nodes, probe)
+  private CompletionStage<Fact> probeAllNodes() {
+    long sentNanos = scheduler.nowNanos();
+    return probe(nodes, nextProbe())
         .thenCompose(first -> {
-          Map<String, ProbeResult> results = new LinkedHashMap<>(first);
-          // A probe that never worked on a node proves nothing. The workload's operations do.
-          seenByClients.forEach((node, level) -> {
-            if (!probeWorksOn.contains(node)) {
-              results.computeIfPresent(
-                  node, (unused, probeResult) -> withLevelAtLeast(probeResult, level));
-            }
-          });
-          List<String> failed = nodesWithFailedProbe(first);
-          if (failed.isEmpty()
-              || probe.isReadOnly()
-              || !isSupported(READ)
-              || tooFewNodesServeAt(ServiceLevel.WRITES, results)) {
-            return CompletableFuture.completedFuture(results);
-          }
-          return probe(failed, READ)
-              .thenApply(reads -> {
-                reads.forEach((node, read) ->
-                    results.merge(
-                        node, read, (old, unused) -> withLevelAtLeast(read, old.level())));
-                return results;
-              });
-        });
-  }
-
-  private static ProbeResult withLevelAtLeast(ProbeResult probeResult, ServiceLevel level) {
-    return new ProbeResult(
-        probeResult.probe(),
-        Comparators.max(probeResult.level(), level),
-        probeResult.error(),
-        probeResult.isDefect());
-  }
-
-  /** Describes the highest level of service that too few nodes give; empty if there is none. */
-  private String shortfall(Map<String, ProbeResult> results) {
-    notServing = undamaged(nodesServingBelow(ServiceLevel.READS, results));
-    for (ServiceLevel level :
-        List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
-      if (tooFewNodesServeAt(level, results)) {
-        List<String> lacking = undamaged(nodesServingBelow(level, results));
-        List<String> regressed =
-            lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
-        String description = describe(regressed.isEmpty() ? lacking : regressed, results);
-        if (baseline.count(level) == 0) {
-          excuse =
-              Optional.of(
-                  Excuse.Kind.NEVER_SERVED.because(
-                      "no such operation succeeded earlier in the run either"));
-        }
-        return description;
-      }
-    }
-    return "";
-  }
-
-  private boolean tooFewNodesServeAt(ServiceLevel level, Map<String, ProbeResult> results) {
-    int required = baseline.count(level);
-    int exempt = (int) nodesServingBelow(level, results).stream().filter(damaged::contains).count();
-    required = Math.max(Math.min(required, 1), required - exempt);
-    if (level == ServiceLevel.WRITES) {
-      boolean canProbeWrites = !probeOperation().isReadOnly();
-      required = canProbeWrites ? Math.max(required, baseline.writesAttempted() ? 1 : 0) : 0;
-    } else {
-      required = Math.max(required, 1);
-    }
-    return nodesServingAtLeast(level, results).size() < required;
-  }
-
-  /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
-  private String describe(List<String> nodes, Map<String, ProbeResult> results) {
-    List<ProbeResult> failures = nodes.stream().map(results::get).filter(Objects::nonNull).toList();
-    excuse =
-        failures.stream()
-            .filter(ProbeResult::isDefect)
-            .findFirst()
-            .map(probeResult ->
-                Excuse.Kind.CLIENT_BUG.because("the client has a bug: " + probeResult.error()));
-    unrecovered.clear();
-    unrecovered.addAll(nodes);
-    return failures.isEmpty()
-        ? ""
-        : "no %s succeeded through %s (%s)"
-            .formatted(
-                failures.getFirst().probe().f(),
-                String.join(", ", nodes),
-                failures.getFirst().error());
-  }
-
-  private static List<String> nodesWithFailedProbe(Map<String, ProbeResult> results) {
-    return nodesWhoseResultMatches(
-        results,
-        probeResult ->
-            !probeResult.level().isAtLeast(ServiceLevel.requiredBy(probeResult.probe())));
-  }
-
-  private static List<String> nodesServingAtLeast(
-      ServiceLevel level, Map<String, ProbeResult> results) {
-    return nodesWhoseResultMatches(results, probeResult -> probeResult.level().isAtLeast(level));
-  }
-
-  private static List<String> nodesServingBelow(
-      ServiceLevel level, Map<String, ProbeResult> results) {
-    return nodesWhoseResultMatches(results, probeResult -> !probeResult.level().isAtLeast(level));
-  }
-
-  private static List<String> nodesWhoseResultMatches(
-      Map<String, ProbeResult> results, Predicate<ProbeResult> test) {
-    return List.copyOf(Maps.filterValues(results, test::test).keySet());
+          List<String> others = view.nodesToRead(sentNanos, first);
+          return others.isEmpty() || !isSupported(READ)
+              ? CompletableFuture.completedFuture(List.of(first))
+              : probe(others, READ).thenApply(reads -> List.of(first, reads));
+        })
+        .thenApply(rounds -> new WaitFact.NodeProbes(sentNanos, rounds));
   }
 
   /** Sends {@code operation} to each of {@code nodes}, and completes with their answers. */
-  private CompletionStage<Map<String, ProbeResult>> probe(List<String> nodes, Operation operation) {
+  private CompletionStage<Probes> probe(List<String> nodes, Operation operation) {
     return watch
         .queryAll(
             nodes,
             clients().operationDeadline(),
             "an operation through ",
-            node -> invokeOnNewClient(node, operation))
-        .thenApply(outcomes -> {
-          Map<String, ProbeResult> results = new LinkedHashMap<>();
-          outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
-          outcomes.forEach((node, outcome) -> {
-            if (!outcome.isCompletedExceptionally()) {
-              driverStalls.observe(node, operation.isReadOnly(), outcome.resultNow());
-              diagnosis.observe(node, outcome.resultNow());
-            }
-          });
-          wasLastProbeUnanswered = !nodesServingBelow(ServiceLevel.RESPONDS, results).isEmpty();
-          return results;
-        });
+            node -> Probe.invoke(clients().factory(), node, operation))
+        .thenApply(
+            responses -> nodes.stream().map(node -> toReply(node, operation, responses)).toList())
+        .thenApply(replies -> new Probes(declare(operation.f(), operation), replies));
   }
 
-  private ProbeResult toProbeResult(Operation probe, CompletableFuture<Outcome> result) {
-    if (result.isCompletedExceptionally()) {
-      Throwable cause = Throwables.getRootCause(result.handle((unused, error) -> error).join());
-      boolean timedOut = cause instanceof TimeoutException;
-      return new ProbeResult(
-          probe,
-          ServiceLevel.NONE,
-          timedOut ? "no answer in time" : cause.toString(),
-          // Only a health check may fail with an exception; see the contract of Client.
-          probesByHealthCheckOnly() ? Defects.isProgrammingError(cause) : !timedOut);
+  private Reply toReply(String node, Operation probe, ClusterWatch.Responses<Outcome> responses) {
+    Throwable error = responses.errors().get(node);
+    if (error == null) {
+      Outcome outcome = Objects.requireNonNull(responses.values().get(node));
+      return outcome instanceof Outcome.Ok || isSupported(probe) || probesByHealthCheckOnly()
+          ? Probe.reply(node, outcome)
+          : Probe.unanswered(node, "nor did any operation of the workload");
     }
-    ServiceLevel level = ServiceLevel.shownBy(probe, result.resultNow());
-    return switch (result.resultNow()) {
-      case Outcome.Ok unused -> new ProbeResult(probe, level, "", false);
-      case Outcome.Fail(OperationError error) -> failedProbeResult(probe, level, error);
-      case Outcome.Info(OperationError error) -> failedProbeResult(probe, level, error);
-    };
-  }
-
-  private ProbeResult failedProbeResult(Operation probe, ServiceLevel level, OperationError error) {
-    return isSupported(probe) || probesByHealthCheckOnly()
-        ? new ProbeResult(probe, level, error.message(), ClientErrors.isDefect(error.code()))
-        : new ProbeResult(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
-  }
-
-  private CompletionStage<Outcome> invokeOnNewClient(String node, Operation operation) {
-    return clients()
-        .factory()
-        .open(node)
-        .thenCompose(
-            client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()));
+    Throwable cause = Throwables.getRootCause(error);
+    if (cause instanceof TimeoutException) {
+      return Probe.unanswered(node, "no answer in time");
+    }
+    // Only a health check may fail with an exception; see the contract of Client.
+    return probesByHealthCheckOnly() && !Defects.isProgrammingError(cause)
+        ? Probe.unanswered(node, cause.toString())
+        : new Reply(node, EventType.INFO, ClientErrors.DEFECT, cause.toString());
   }
 
   private Operation nextProbe() {
@@ -549,9 +325,9 @@ public final class RecoveryWait {
    */
   private Operation probeOperation() {
     return Stream.<Operation>of(
-            new Operation.Write(PROBE_KEY, probeValue),
-            new LogOperation.Send(PROBE_KEY, probeValue),
-            new QueueOperation.Enqueue(PROBE_KEY, probeValue))
+            new Operation.Write(Liveness.PROBE_KEY, probeValue),
+            new LogOperation.Send(Liveness.PROBE_KEY, probeValue),
+            new QueueOperation.Enqueue(Liveness.PROBE_KEY, probeValue))
         .filter(this::isSupported)
         .findFirst()
         .orElse(fallbackProbe);

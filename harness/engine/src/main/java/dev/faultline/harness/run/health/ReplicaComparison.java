@@ -227,33 +227,23 @@ public final class ReplicaComparison {
             scheduler,
             timeout,
             "reading a replica",
-            () ->
-                clients
-                    .open(node)
-                    .thenCompose(client ->
-                        client
-                            .invoke(new ReadReplica(revision))
-                            .whenComplete((unused, unused2) -> client.close())))
+            () -> Probe.invoke(clients, node, new ReadReplica(revision)))
         .handle((outcome, error) -> {
           if (outcome instanceof Outcome.Ok(Json contents, Json.Obj meta) && meta != null) {
             return Optional.of(ReplicaState.of(contents, meta));
           }
           if (firstReadFailure.isEmpty() && revision == ReadReplica.NEWEST) {
             String reason =
-                error == null ? readFailureReason(outcome) : StageFailure.message(error);
+                error != null
+                    ? StageFailure.message(error)
+                    : outcome instanceof Outcome.Ok
+                        ? "it reported no position"
+                        : Probe.reply(node, outcome).message();
             firstReadFailure =
                 Optional.of(
                     node + " could not be read: " + Ascii.truncate(reason, MAX_VALUE_LENGTH, "…"));
           }
           return Optional.empty();
         });
-  }
-
-  private static String readFailureReason(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Fail fail -> fail.error().message();
-      case Outcome.Info info -> info.error().message();
-      case Outcome.Ok unused -> "it reported no position";
-    };
   }
 }

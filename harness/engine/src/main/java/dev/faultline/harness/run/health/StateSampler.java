@@ -182,8 +182,8 @@ public final class StateSampler {
               state.commit(),
               state.applied(),
               state.hash().orElse(""),
-              confirmsRole(before, state),
-              confirmsHash(before, state),
+              !confirmsRole(before, state),
+              !confirmsHash(before, state),
               previous == null || isSupervised.test(node)));
       previous = state;
       isSampleDue = false;

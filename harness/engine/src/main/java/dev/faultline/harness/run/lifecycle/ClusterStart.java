@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.base.Throwables;
+import dev.faultline.checkers.recovery.Shortfall;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -143,9 +144,7 @@ public record ClusterStart(
     CompletionStage<?> leaderSeen =
         cluster.capabilities().contains(Capability.LEADER)
             ? watch.until(
-                watch::pollStatus,
-                readyTimeout,
-                view -> view.unmetCondition(1, cluster.roles().clientNodes()))
+                watch::pollStatus, readyTimeout, poll -> Shortfall.describe(poll.shortfall(1)))
             : CompletableFuture.completedFuture(null);
     return leaderSeen
         .thenCompose(unused ->

@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.loop.Scheduler;
@@ -19,7 +20,6 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.system.model.Replication;
 import dev.faultline.harness.system.model.RoleDescription;
-import dev.faultline.nemeses.NodeStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -72,7 +72,7 @@ final class FaultStart {
             run.clients,
             run.nemesis,
             run.cluster.roles().clientNodes(),
-            () -> run.watch.leader().map(NodeStatus::node));
+            () -> run.watch.leader().map(StatusPoll.Status::node));
     RoleDescription role = request.system().clientRole();
     ProgressMonitor.Settings settings =
         new ProgressMonitor.Settings(
@@ -129,6 +129,13 @@ final class FaultStart {
       progress.start();
     }
     run.nemesis.scheduleEnd(run.scenario.load().duration(), () -> elapsed.complete(true));
+  }
+
+  /** Begins to record the evidence of progress, if the run checks that. */
+  void watchProgress() {
+    if (request.checksProgress()) {
+      progress.watch();
+    }
   }
 
   void stopProgressCheck() {

@@ -3,7 +3,7 @@ package dev.faultline.harness.run.lifecycle;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.WaitFact;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.loop.StageFailure;
@@ -15,7 +15,6 @@ import dev.faultline.harness.run.events.RunEvent.Unrecovered;
 import dev.faultline.harness.run.setup.RunRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
@@ -87,19 +86,15 @@ final class Healing {
           if (failure == null) {
             run.trickle.endWait();
             // Healing waits for restarted nodes to respond, which is part of the recovery.
-            run.log.append(
-                new Recovered(run.scheduler.nowNanos() - startNanos, run.recovery.notServing()));
+            run.log.append(new Recovered(run.scheduler.nowNanos() - startNanos));
           } else if (run.state.isRunning()) {
             String unmet = StageFailure.message(failure);
             Throwable cause = StageFailure.cause(failure);
-            Optional<Excuse> excuse =
-                cause instanceof TimeoutException
-                    ? run.state.failedFaultExcuse().or(run.recovery::excuse)
-                    : Optional.of(
-                        Excuse.Kind.CLIENT_BUG.because("the recovery check threw " + cause));
+            if (!(cause instanceof TimeoutException)) {
+              run.log.record(new WaitFact.ClientError("the recovery check threw " + cause));
+            }
             double load = run.environment.loadPerProcessor();
-            run.log.append(
-                new Unrecovered(unmet, run.recovery.unrecoveredNodes(), excuse, delayNanos, load));
+            run.log.append(new Unrecovered(unmet, run.state.failedFaultReason(), delayNanos, load));
             run.log.announce("the cluster did not recover: " + unmet);
           }
           return null;

@@ -1,20 +1,19 @@
 package dev.faultline.harness.run.lifecycle;
 
+import com.google.common.primitives.Longs;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.recovery.CatchUp;
 import dev.faultline.checkers.recovery.MemberKinds;
-import dev.faultline.checkers.replicas.ReplicaLag;
+import dev.faultline.checkers.recovery.MemberLists;
+import dev.faultline.checkers.recovery.Positions;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.checkers.replicas.SampledGroup;
-import dev.faultline.checkers.replicas.StaleMemberList;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
-import dev.faultline.harness.run.health.CatchUpWait;
 import dev.faultline.harness.run.health.ClusterWatch;
-import dev.faultline.harness.run.health.MemberListComparison;
-import dev.faultline.harness.run.health.Positions;
 import dev.faultline.harness.run.health.ReplicaComparison;
 import dev.faultline.harness.run.health.StateSampler;
 import dev.faultline.harness.run.load.ClientLoad;
@@ -22,31 +21,35 @@ import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.Replication;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records the evidence for the check {@code replicas}: the nodes' states throughout a run, which
- * nodes do not catch up, and their data at the end. Confined to the scheduler's thread.
+ * Records the evidence for the check {@code replicas}: the nodes' states throughout a run, their
+ * positions and member lists after healing, and their data at the end. Confined to the scheduler's
+ * thread.
  */
 final class ReplicaObserver {
 
   /** How long the hashes of the idle cluster are sampled. */
   private static final Duration IDLE_SAMPLING = Duration.ofSeconds(2);
 
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(500);
+
   private final RunContext run;
   private final MemberKinds members;
   private final List<ReplicaGroup> groups;
   private final List<ReplicaGroup> sampledGroups;
   private final StateSampler sampler;
-  private final Set<String> caughtUpNodes = new LinkedHashSet<>();
 
   ReplicaObserver(RunContext run) {
     this.run = run;
@@ -123,13 +126,14 @@ final class ReplicaObserver {
                                 .collect(Collectors.joining("; ")))));
   }
 
-  /** Records the nodes whose states show that they do not catch up. The clients must be running. */
+  /** Records whether the nodes' states catch up. The clients must be running. */
   CompletionStage<?> checkCatchUp() {
     return inTurn(
         sampledGroups.stream().filter(group -> group.checksState(StateCheck.CATCH_UP)).toList(),
         group ->
             statusPositions(group)
-                .thenCompose(initial -> recordLags(group, initial, () -> statusPositions(group))));
+                .thenCompose(
+                    initial -> awaitCatchUp(group, initial, () -> statusPositions(group))));
   }
 
   /** Records the final state of each replica. The cluster must have recovered, and be idle. */
@@ -137,26 +141,31 @@ final class ReplicaObserver {
     return inTurn(groups, this::compareMemberLists).thenCompose(unused -> compareData());
   }
 
-  /** A node that has not caught up is excused, since it may not have received the last change. */
   private CompletionStage<?> compareMemberLists(ReplicaGroup group) {
     if (!run.cluster.canCompareMembers()
         || !group.role().has(MembershipChanges.class)
-        || group.nodes().stream().noneMatch(caughtUpNodes::contains)) {
+        || group.nodes().stream().noneMatch(run.log.liveness()::hasCaughtUp)) {
       return CompletableFuture.completedFuture(null);
     }
-    MemberListComparison lists =
-        new MemberListComparison(
-            run.scheduler,
-            group.nodes(),
-            run.cluster::listMembers,
-            run.scenario.recoveryTimeout(),
-            run.watch::isAbandoned);
-    return lists
-        .findStale()
-        .thenAccept(stale ->
-            stale.stream()
-                .filter(each -> caughtUpNodes.contains(each.node()))
-                .forEach(each -> record(StaleMemberList.FUNCTION, each.json())));
+    long timeoutNanos = run.scenario.recoveryTimeout().toNanos();
+    return listMembers(new MemberLists(group.nodes(), timeoutNanos, new ArrayList<>()));
+  }
+
+  /** Adds rounds to {@code lists} until they are conclusive, and records them. */
+  private CompletionStage<@Nullable Void> listMembers(MemberLists lists) {
+    Duration timeout = run.scenario.recoveryTimeout();
+    return run.watch
+        .pollMembers(lists.nodes(), timeout)
+        .thenCompose(round -> {
+          lists.rounds().add(round);
+          if (lists.isUndecided() && !run.watch.isAbandoned()) {
+            return run.scheduler
+                .delay(timeout.dividedBy(MemberLists.REPETITIONS))
+                .thenCompose(unused -> listMembers(lists));
+          }
+          run.log.record(lists);
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   private CompletionStage<?> compareData() {
@@ -195,43 +204,64 @@ final class ReplicaObserver {
         || report.conflict().isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
-    return recordLags(
+    return awaitCatchUp(
         group,
-        Positions.ofReplicas(
+        positionsOf(
             report.latest().stream()
                 .filter(sample -> !run.state.damagedNodes().contains(sample.node()))
                 .toList()),
         () -> run.recovery.write().thenCompose(unused -> replicaPositions(group)));
   }
 
-  private CompletionStage<Void> recordLags(
+  private CompletionStage<Void> awaitCatchUp(
       ReplicaGroup group, Positions all, Supplier<CompletionStage<Positions>> poll) {
-    Positions initial = dataNodesIn(group, all);
-    for (String node : all.behind(all.target())) {
-      if (members.mayBeWitness(node) && !Replication.of(group.role()).declaresMembers()) {
-        record(
-            ReplicaLag.FUNCTION, new ReplicaLag(node, 0, all.target(), 0, Optional.empty()).json());
-      }
-    }
-    caughtUpNodes.addAll(initial.applied().keySet());
-    if (initial.behind(initial.target()).isEmpty()) {
+    List<CatchUp.Round> rounds = new ArrayList<>();
+    rounds.add(new CatchUp.Round(run.scheduler.nowNanos(), dataNodesIn(group, all)));
+    List<String> witnesses =
+        all.behind(all.target()).stream()
+            .filter(node ->
+                members.mayBeWitness(node) && !Replication.of(group.role()).declaresMembers())
+            .toList();
+    Duration timeout = run.scenario.recoveryTimeout();
+    if (!CatchUp.isUndecided(rounds, timeout.toNanos())) {
+      run.log.record(new CatchUp(timeout.toNanos(), rounds, witnesses, "", 0, 0));
       return CompletableFuture.completedFuture(null);
     }
     SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(run.scheduler);
-    run.trickle.awaitReplica(run.scheduler.nowNanos(), run.scenario.recoveryTimeout());
-    return new CatchUpWait(
-            run.scheduler, poll, run.scenario.recoveryTimeout(), run.watch::isAbandoned)
-        .await(initial)
-        .thenAccept(lags -> {
+    run.trickle.awaitReplica(run.scheduler.nowNanos(), timeout);
+    return addRounds(rounds, poll)
+        .thenRun(() -> {
           run.trickle.endWait();
-          long delayNanos = delayMeter.stop();
+          String failed = run.state.failedFaultReason();
           long load = Math.round(run.environment.loadPerProcessor());
-          Optional<Excuse> excuse =
-              run.state.failedFaultExcuse().or(() -> Excuse.ofMachine(delayNanos, load));
-          lags.forEach(lag -> caughtUpNodes.remove(lag.node()));
-          lags.forEach(
-              lag -> record(ReplicaLag.FUNCTION, excuse.map(lag::excusedBy).orElse(lag).json()));
+          run.log.record(
+              new CatchUp(timeout.toNanos(), rounds, witnesses, failed, delayMeter.stop(), load));
         });
+  }
+
+  private CompletionStage<@Nullable Void> addRounds(
+      List<CatchUp.Round> rounds, Supplier<CompletionStage<Positions>> poll) {
+    if (run.watch.isAbandoned()
+        || !CatchUp.isUndecided(rounds, run.scenario.recoveryTimeout().toNanos())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return run.scheduler
+        .delay(CATCH_UP_INTERVAL)
+        .thenCompose(unused -> poll.get())
+        .thenAccept(positions -> rounds.add(new CatchUp.Round(run.scheduler.nowNanos(), positions)))
+        .thenCompose(unused -> addRounds(rounds, poll));
+  }
+
+  /** Returns the positions among {@code samples} that are non-negative integers. */
+  private static Positions positionsOf(List<ReplicaReport.Sample> samples) {
+    Map<String, Long> applied = new LinkedHashMap<>();
+    for (ReplicaReport.Sample sample : samples) {
+      Long position = Longs.tryParse(sample.position());
+      if (position != null && position >= 0) {
+        applied.put(sample.node(), position);
+      }
+    }
+    return new Positions(applied, 0, 0);
   }
 
   private CompletionStage<Positions> anyPositions(ReplicaGroup group) {
@@ -245,11 +275,11 @@ final class ReplicaObserver {
   private CompletionStage<Positions> statusPositions(ReplicaGroup group) {
     return run.watch
         .pollStatus(group.role().hasStatusProbe() ? intactNodes(group) : List.of())
-        .thenApply(view -> Positions.of(view.statuses()));
+        .thenApply(StatusPoll::positions);
   }
 
   private CompletionStage<Positions> replicaPositions(ReplicaGroup group) {
-    return comparison(intactNodes(group)).readRound().thenApply(Positions::ofReplicas);
+    return comparison(intactNodes(group)).readRound().thenApply(ReplicaObserver::positionsOf);
   }
 
   /** Witnesses are a minority. If more nodes have applied nothing, replication is broken. */
@@ -258,7 +288,7 @@ final class ReplicaObserver {
     if (all.target() > 0 && 2 * empty.size() >= group.nodes().size()) {
       empty.forEach(members::holdsData);
     }
-    return all.withoutWitnesses(members);
+    return all.without(members.witnessesAmong(all));
   }
 
   private List<String> intactNodes(ReplicaGroup group) {

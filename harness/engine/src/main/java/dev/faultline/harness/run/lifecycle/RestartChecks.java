@@ -1,7 +1,7 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.checkers.Cause;
-import dev.faultline.checkers.Property;
+import dev.faultline.checkers.stats.RestartProperties.Reads;
+import dev.faultline.checkers.stats.RestartProperties.RulesQueried;
 import dev.faultline.harness.nemesis.DataCheck;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
 import dev.faultline.harness.run.events.RunEvent.VersionChanged;
@@ -68,7 +68,7 @@ final class RestartChecks implements DataCheck {
   public CompletionStage<Boolean> tryDuringFaults(boolean isLast) {
     return hasGivenUp || (isLast && load.hasFinalRules())
         ? CompletableFuture.completedFuture(hasGivenUp)
-        : load.readBack().run(() -> false);
+        : load.readBack().run(() -> false).thenApply(Reads::isComplete);
   }
 
   @Override
@@ -80,11 +80,10 @@ final class RestartChecks implements DataCheck {
     long deadlineNanos = run.scheduler.nowNanos() + run.scenario.recoveryTimeout().toNanos();
     return load.readBack()
         .run(() -> run.scheduler.nowNanos() < deadlineNanos && !isExcused())
-        .thenAccept(isComplete -> {
-          if (!isComplete && !isExcused()) {
-            hasGivenUp = true;
-            String detail = "some keys could not be read before a restart, with no fault active";
-            run.record(Property.notShown("data before a restart", Cause.UNREADABLE, detail));
+        .thenAccept(reads -> {
+          if (!isExcused()) {
+            hasGivenUp = !reads.isComplete();
+            run.log.record(reads);
           }
         });
   }
@@ -125,17 +124,12 @@ final class RestartChecks implements DataCheck {
     RunPhase queryRules =
         RunPhase.when(
             () -> run.state.isRunning() && load.hasFinalRules(),
-            () -> run.readEverything("queries of the rules", true));
-    return load.interrupt(() ->
-        service
-            .checkBeforeRestart(queryRules)
-            .thenApply(unused -> {
-              for (String rule : load.unansweredRules()) {
-                String name = "rule " + rule + " " + when;
-                run.record(
-                    Property.notShown(name, Cause.UNREADABLE, "no query succeeded for " + name));
-              }
-              return run.state.isRunning();
-            }));
+            () -> {
+              RulesQueried queried = new RulesQueried(when, run.scheduler.nowNanos());
+              return run.readEverything("queries of the rules", true)
+                  .thenRun(() -> run.log.record(queried));
+            });
+    return load.interrupt(
+        () -> service.checkBeforeRestart(queryRules).thenApply(unused -> run.state.isRunning()));
   }
 }

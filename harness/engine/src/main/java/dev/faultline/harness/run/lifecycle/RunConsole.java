@@ -6,13 +6,13 @@ import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.assertions.Assertion;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.harness.run.events.RunEvent.Asserted;
 import dev.faultline.harness.run.events.RunEvent.ClientEvent;
 import dev.faultline.harness.run.events.RunEvent.Elected;
 import dev.faultline.harness.run.events.RunEvent.Notice;
 import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
 import dev.faultline.harness.run.events.RunListener;
-import dev.faultline.nemeses.NodeStatus;
 import java.time.Duration;
 
 /**
@@ -36,7 +36,7 @@ final class RunConsole {
     run.log.on(
         Elected.class,
         elected -> {
-          NodeStatus status = elected.leader();
+          StatusPoll.Status status = elected.leader();
           leader =
               status.node()
                   + " is leader"

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.checkers.Property;
 import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.replicas.StateCheck;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -11,7 +10,6 @@ import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.events.FaultReporter;
 import dev.faultline.harness.run.events.RunEvent.ClientEvent;
 import dev.faultline.harness.run.events.RunEvent.Completed;
-import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Stopped;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.events.RunState;
@@ -138,9 +136,5 @@ final class RunContext {
     Duration timeout = finalPhaseTimeout();
     return runner.stopIfSlow(
         name, timeout, () -> load.runFinalReads(state.exitedNodes(), hasRecovered, timeout));
-  }
-
-  void record(Property property) {
-    log.append(new Observed(Property.EVENT_FUNCTION, property.json()));
   }
 }

@@ -9,6 +9,7 @@ import dev.faultline.harness.run.events.RunEvent.Ended;
 import dev.faultline.harness.run.events.RunEvent.MainPhaseBegan;
 import dev.faultline.harness.run.events.RunEvent.PhaseBegan;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.events.RunState;
 import dev.faultline.harness.run.load.ClientLoad;
 import dev.faultline.harness.run.load.CommandLoad;
@@ -113,6 +114,7 @@ final class RunLifecycle {
     List<String> kinds = required.requiredKinds().stream().map(FaultKind::label).toList();
     double rate = commands == null ? run.scenario.load().rate() : 0;
     run.log.append(new MainPhaseBegan(kinds, rate, plan.triggeredSteps()));
+    faults.watchProgress();
     if (run.cluster.capabilities().contains(Capability.LEADER)) {
       run.watch.watchLeader(run.log);
     }

@@ -324,11 +324,6 @@ public final class ClientLoad {
     return finalReads.run(withoutClusterWideOperationsIfExisting(reads), recovered, timeout);
   }
 
-  /** Returns the rules that no node has answered in the latest final reads. */
-  public List<String> unansweredRules() {
-    return finalReads == null ? List.of() : finalReads.unansweredRules();
-  }
-
   /** Returns how long the final reads may wait for the system's background work. */
   public static Duration maxBackgroundWait(RunRequest request) {
     return request.workload() instanceof RulesWorkload rules ? rules.maxWait() : Duration.ZERO;

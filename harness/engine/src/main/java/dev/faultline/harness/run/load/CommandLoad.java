@@ -1,19 +1,18 @@
 package dev.faultline.harness.run.load;
 
 import dev.faultline.checkers.Cause;
-import dev.faultline.checkers.Property;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.stats.RestartProperties.CommandDeferred;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.commands.TestCommandScheduler;
 import dev.faultline.harness.run.events.RunEvent.ClientEvent;
-import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.StopRequested;
 import dev.faultline.harness.run.events.RunEvent.Stopped;
 import dev.faultline.harness.run.events.RunLog;
@@ -104,22 +103,14 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       Duration commandTimeout, Supplier<CompletionStage<?>> finish) {
     return commandScheduler.thenCompose(loaded -> {
       CompletionStage<?> done = loaded.runEachOnce(commandTimeout.toNanos());
-      loaded.unrepeatableFinalCommand().ifPresent(this::recordUncheckedVersion);
+      loaded
+          .unrepeatableFinalCommand()
+          .ifPresent(last -> log.record(new CommandDeferred(last.toString(), last.file())));
       if (loaded.canRepeatFinalCommands()) {
         done = done.thenCompose(unused -> finish.get());
       }
       return done.thenRun(loaded::startDrivers);
     });
-  }
-
-  private void recordUncheckedVersion(TestCommand command) {
-    Property property =
-        Property.notShown(
-            "final commands succeed on the new version",
-            Cause.COMMAND,
-            "%s runs after the rollback, so it does not check the new version; if it leaves the data usable, rename it to %s"
-                .formatted(command, command.file().replaceFirst("_", "_repeatable_")));
-    log.append(new Observed(Property.EVENT_FUNCTION, property.json()));
   }
 
   private void stop() {

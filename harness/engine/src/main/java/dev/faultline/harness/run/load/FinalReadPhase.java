@@ -87,10 +87,6 @@ final class FinalReadPhase {
     unanswered.observe(finished.operation(), finished.wasServed());
   }
 
-  List<String> unansweredRules() {
-    return unanswered.rules();
-  }
-
   void cancelRetries() {
     mayRetry = false;
   }

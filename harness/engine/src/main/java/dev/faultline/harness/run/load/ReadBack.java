@@ -1,5 +1,7 @@
 package dev.faultline.harness.run.load;
 
+import com.google.common.collect.Maps;
+import dev.faultline.checkers.stats.RestartProperties.Reads;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.workloads.client.Operation;
@@ -83,21 +85,21 @@ public final class ReadBack {
   }
 
   /**
-   * Reads as fast as the system answers. Completes with whether some node has answered each read. A
-   * round ends early if no answer arrives for two client timeouts.
+   * Reads as fast as the system answers. Completes with the answers of the last round. A round ends
+   * early if no answer arrives for two client timeouts.
    *
    * @param mayRepeat tested after each round that has left a read unanswered
    */
-  public CompletionStage<Boolean> run(BooleanSupplier mayRepeat) {
+  public CompletionStage<Reads> run(BooleanSupplier mayRepeat) {
     if (keys.isEmpty()) {
-      return CompletableFuture.completedFuture(true);
+      return CompletableFuture.completedFuture(new Reads(0, List.of(), false));
     }
     round = newRound();
     isAwaited = true;
-    CompletableFuture<Boolean> isComplete = new CompletableFuture<>();
-    awaitRound(isComplete);
-    return isComplete.thenCompose(result ->
-        result || !mayRepeat.getAsBoolean()
+    CompletableFuture<Reads> answers = new CompletableFuture<>();
+    awaitRound(answers);
+    return answers.thenCompose(result ->
+        result.isComplete() || !mayRepeat.getAsBoolean()
             ? CompletableFuture.completedFuture(result)
             : run(mayRepeat));
   }
@@ -110,16 +112,21 @@ public final class ReadBack {
     return request.workload().finalPhase(nodes, List.copyOf(keys.reversed()));
   }
 
-  private void awaitRound(CompletableFuture<Boolean> isComplete) {
+  private void awaitRound(CompletableFuture<Reads> answers) {
     long silentNanos = scheduler.nowNanos() - lastAnswerNanos;
     if (round != null && silentNanos < 2 * request.scenario().load().timeout().toNanos()) {
-      scheduler.after(POLL_INTERVAL.toNanos(), () -> awaitRound(isComplete));
+      scheduler.after(POLL_INTERVAL.toNanos(), () -> awaitRound(answers));
       return;
     }
-    boolean hasBegun = round == null || !wasAnswered.isEmpty();
+    List<String> unanswered =
+        Maps.filterValues(wasAnswered, answered -> !answered).keySet().stream()
+            .map(read -> read.f() + " " + String.join(",", read.keys()))
+            .sorted()
+            .toList();
+    Reads reads = new Reads(wasAnswered.size() - unanswered.size(), unanswered, round != null);
     round = null;
     isAwaited = false;
-    isComplete.complete(hasBegun && !wasAnswered.containsValue(false));
+    answers.complete(reads);
   }
 
   /**

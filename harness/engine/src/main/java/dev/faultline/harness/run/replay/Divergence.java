@@ -2,6 +2,7 @@ package dev.faultline.harness.run.replay;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first event in which a replay differs from the stored history.
  *
- * @param index the event's index in both histories
+ * @param index the event's index in the stored history
  * @param stored null if the stored history has ended
  * @param replayed null if the replay has ended
  */
@@ -43,14 +44,27 @@ public record Divergence(int index, @Nullable Event stored, @Nullable Event repl
 
   private static Optional<Divergence> of(
       History stored, IntFunction<Event> replayed, int replayedEventCount) {
-    for (int i = 0; i < Math.max(stored.size(), replayedEventCount); i++) {
+    int i = 0;
+    int j = 0;
+    while (i < stored.size() || j < replayedEventCount) {
       Event expected = i < stored.size() ? stored.event(i) : null;
-      Event actual = i < replayedEventCount ? replayed.apply(i) : null;
-      if (expected == null || actual == null || !isSame(expected, actual)) {
+      Event actual = j < replayedEventCount ? replayed.apply(j) : null;
+      if (isFact(expected) || isFact(actual)) {
+        i += isFact(expected) ? 1 : 0;
+        j += isFact(actual) ? 1 : 0;
+      } else if (expected != null && actual != null && isSame(expected, actual)) {
+        i++;
+        j++;
+      } else {
         return Optional.of(new Divergence(i, expected, actual));
       }
     }
     return Optional.empty();
+  }
+
+  /** Another release may store other facts about the same execution. */
+  private static boolean isFact(@Nullable Event event) {
+    return event != null && event.isNemesis() && event.f().equals(Fact.FUNCTION);
   }
 
   private static boolean isSame(Event stored, Event replayed) {

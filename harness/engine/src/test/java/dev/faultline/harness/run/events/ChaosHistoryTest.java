@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,9 +75,7 @@ class ChaosHistoryTest {
     write(10, 1);
     write(NemesisEvents.of(seconds(15), new PhaseBegan("heal")));
     write(20, 1);
-    write(
-        NemesisEvents.of(
-            seconds(25), new Unrecovered("no node leads", List.of(), Optional.empty(), 0, 0)));
+    write(NemesisEvents.of(seconds(25), new Unrecovered("no node leads", "", 0, 0)));
     write(NemesisEvents.of(seconds(26), new PhaseBegan("end")));
     file = directory.resolve("history.ndjson");
     Files.writeString(file, lines);

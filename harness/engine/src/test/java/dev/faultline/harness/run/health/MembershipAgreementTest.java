@@ -2,9 +2,10 @@ package dev.faultline.harness.run.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.run.events.RunEvent.Polled;
-import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.checkers.recovery.StatusPoll;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MembershipAgreementTest {
@@ -13,11 +14,17 @@ class MembershipAgreementTest {
 
   private boolean isReachedAt(long first, long second) {
     agreement.observe(
-        new Polled(
-            List.of(
-                new NodeStatus("n1", "n1", 1, 0, first), new NodeStatus("n2", "n1", 1, 0, second)),
-            false));
+        new StatusPoll(
+            List.of("n1", "n2"),
+            List.of(at("n1", first), at("n2", second)),
+            Map.of(),
+            Optional.empty()));
     return agreement.isReached();
+  }
+
+  private static StatusPoll.Status at(String node, long position) {
+    Optional<Long> applied = position == Long.MAX_VALUE ? Optional.empty() : Optional.of(position);
+    return new StatusPoll.Status(node, "n1", "", 1, 0, applied, false);
   }
 
   @Test

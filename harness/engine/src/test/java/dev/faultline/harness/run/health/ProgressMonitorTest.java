@@ -9,6 +9,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.recovery.Liveness;
 import dev.faultline.checkers.recovery.MemberKinds;
 import dev.faultline.checkers.recovery.ProgressCheck;
 import dev.faultline.checkers.recovery.RecoveryChecker;
@@ -21,7 +22,6 @@ import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.harness.run.events.RunEvent.Crashed;
 import dev.faultline.harness.run.events.RunEvent.LoadReduced;
-import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeState;
@@ -157,7 +157,7 @@ class ProgressMonitorTest {
     outageStartSeconds = 0;
     assertUndisturbedPlan();
     assertThat(progress().cause()).isEqualTo(Cause.PLAN);
-    assertThat(progress().detail()).contains(RecoveryWait.PROBE_KEY);
+    assertThat(progress().detail()).contains(Liveness.PROBE_KEY);
   }
 
   @Test
@@ -233,9 +233,6 @@ class ProgressMonitorTest {
 
   private void run() {
     RunLog log = new RunLog(loop, history::append);
-    log.on(
-        Observed.class,
-        result -> hasViolation |= !result.function().equals(ProgressCheck.FUNCTION));
     log.on(LoadReduced.class, load -> setLoadSuspended(load.isReduced()));
     if (hasCrashedNode) {
       log.append(new Crashed(new NodeExit("n1", 1)));
@@ -261,12 +258,16 @@ class ProgressMonitorTest {
             members,
             new Trickle(loop),
             this::stopBackgroundFaults);
+    monitor.watch();
     ClusterWatch watch = new ClusterWatch(loop, nodes);
     watch.watchLeader(log);
     var unused = nemesis.begin();
     monitor.start();
     loop.runFor(Duration.ofMinutes(2));
     monitor.stop();
+    hasViolation =
+        Liveness.conclusionsOf(history.build()).stream()
+            .anyMatch(each -> !(each.value() instanceof ProgressCheck));
   }
 
   private FaultStep partitionAt(int seconds) {

@@ -1,7 +1,6 @@
-package dev.faultline.harness.run.health;
+package dev.faultline.checkers.recovery;
 
-import dev.faultline.harness.interpreter.FinishedOperation;
-import dev.faultline.workloads.client.Outcome;
+import dev.faultline.checkers.history.OperationError;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -15,7 +14,7 @@ import java.util.Set;
  *
  * <p>It counts nodes instead of naming them, because leadership may move. For the same reason it
  * counts only nodes that gave the service at the same time: two successive leaders are one writer.
- * Confined to the event loop.
+ * Not thread-safe.
  */
 final class ServiceBaseline {
 
@@ -41,20 +40,20 @@ final class ServiceBaseline {
     /** The most nodes that are known to have given this level at the same time. */
     int peakConcurrentNodes;
 
-    void add(FinishedOperation finished, boolean succeeded) {
+    void add(String node, Streak attempt, boolean succeeded) {
       if (!succeeded) {
-        successStreaksByNode.remove(finished.node());
+        successStreaksByNode.remove(node);
         return;
       }
       if (!faultsBegan) {
-        nodesServingBeforeFaults.add(finished.node());
+        nodesServingBeforeFaults.add(node);
       }
       if (peakConcurrentNodes == clusterSize) {
         return;
       }
       successStreaksByNode.merge(
-          finished.node(),
-          new Streak(finished.completedNanos(), finished.invokedNanos()),
+          node,
+          attempt,
           (old, now) ->
               new Streak(
                   old.firstCompletedNanos(),
@@ -102,15 +101,15 @@ final class ServiceBaseline {
         Math.max(evidenceFor(level).peakConcurrentNodes, nodes.size());
   }
 
-  void observe(FinishedOperation finished) {
-    ServiceLevel attempted = ServiceLevel.requiredBy(finished.operation());
-    writesAttempted |= attempted == ServiceLevel.WRITES;
-    boolean succeeded = finished.outcome() instanceof Outcome.Ok;
-    if (succeeded || !finished.wasServed()) { // A failed comparison says nothing about writes.
-      evidenceFor(attempted).add(finished, succeeded);
+  /** Records an operation of the workload. */
+  void observe(long completedNanos, long invokedNanos, WaitFact.Declared operation, Reply reply) {
+    Streak attempt = new Streak(completedNanos, invokedNanos);
+    writesAttempted |= operation.level() == ServiceLevel.WRITES;
+    if (!reply.code().equals(OperationError.COMPARE_FAILED)) { // That says nothing about writes.
+      evidenceFor(operation.level()).add(reply.node(), attempt, reply.isOk());
     }
-    ServiceLevel shown = ServiceLevel.shownBy(finished.operation(), finished.outcome());
-    evidenceFor(ServiceLevel.RESPONDS).add(finished, shown != ServiceLevel.NONE);
+    evidenceFor(ServiceLevel.RESPONDS)
+        .add(reply.node(), attempt, reply.levelShown(operation) != ServiceLevel.NONE);
   }
 
   void faultsBegin() {

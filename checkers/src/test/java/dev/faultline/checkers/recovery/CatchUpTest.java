@@ -1,22 +1,20 @@
-package dev.faultline.harness.run.health;
+package dev.faultline.checkers.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
-import dev.faultline.checkers.recovery.Excuse;
-import dev.faultline.checkers.replicas.ReplicaLag;
-import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.checkers.faults.Fact;
+import dev.faultline.checkers.json.Json;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-class CatchUpWaitTest {
+class CatchUpTest {
   private static final long NO_ANSWER = -1;
 
   /** Waits for two nodes, whose positions are functions of the time in seconds. */
@@ -26,27 +24,18 @@ class CatchUpWaitTest {
 
   private static List<ReplicaLag> await(
       int timeoutSeconds, LongUnaryOperator leader, LongUnaryOperator follower) {
-    VirtualScheduler scheduler = new VirtualScheduler();
-    Supplier<Positions> positions =
-        () -> {
-          long seconds = Duration.ofNanos(scheduler.nowNanos()).toSeconds();
-          return new Positions(
-              Maps.filterValues(
-                  ImmutableMap.of(
-                      "n1", leader.applyAsLong(seconds), "n2", follower.applyAsLong(seconds)),
-                  position -> position != NO_ANSWER),
-              0,
-              0);
-        };
-    CompletionStage<List<ReplicaLag>> lags =
-        new CatchUpWait(
-                scheduler,
-                () -> CompletableFuture.completedFuture(positions.get()),
-                Duration.ofSeconds(timeoutSeconds),
-                () -> false)
-            .await(positions.get());
-    scheduler.runUntilIdle();
-    return lags.toCompletableFuture().resultNow();
+    long timeoutNanos = Duration.ofSeconds(timeoutSeconds).toNanos();
+    List<CatchUp.Round> rounds = new ArrayList<>();
+    do {
+      Duration time = Duration.ofMillis(500L * rounds.size());
+      Map<String, Long> applied = new LinkedHashMap<>();
+      applied.put("n1", leader.applyAsLong(time.toSeconds()));
+      applied.put("n2", follower.applyAsLong(time.toSeconds()));
+      applied.values().remove(NO_ANSWER);
+      rounds.add(new CatchUp.Round(time.toNanos(), new Positions(applied, 0, 0)));
+    } while (CatchUp.isUndecided(rounds, timeoutNanos));
+    Json stored = new CatchUp(timeoutNanos, rounds, List.of(), "", 0, 0).json();
+    return Fact.read(stored, CatchUp.class).orElseThrow().lags(new HashSet<>());
   }
 
   @Test

@@ -1,15 +1,13 @@
-package dev.faultline.harness.run.health;
+package dev.faultline.checkers.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.history.OperationError;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.workloads.client.Outcome;
+import dev.faultline.checkers.history.EventType;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DriverStallsTest {
+class DriverErrorsTest {
 
   @ParameterizedTest
   @CsvSource({
@@ -21,19 +19,19 @@ class DriverStallsTest {
     "timeout not-sent not-sent, false"
   })
   void aStallIsExcusedOnlyIfMostAttemptsWaitedInTheDriver(String codes, boolean isExcused) {
-    DriverStalls stalls = new DriverStalls();
+    DriverErrors stalls = new DriverErrors();
     for (String code : codes.split(" ", -1)) {
       stalls.observe(
-          "n1",
-          false,
-          code.equals("ok")
-              ? new Outcome.Ok(Json.NULL, null)
-              : new Outcome.Fail(new OperationError(code, code, true)));
-      stalls.observe("n1", true, new Outcome.Ok(Json.NULL, null));
-      stalls.observe("n2", false, new Outcome.Ok(Json.NULL, null));
+          0, code.equals("ok") ? ok("n1") : new Reply("n1", EventType.FAIL, code, code), false);
+      stalls.observe(0, ok("n1"), true);
+      stalls.observe(0, ok("n2"), false);
     }
 
     assertThat(stalls.excuse(List.of("n1", "n2")).isPresent()).isEqualTo(isExcused);
     assertThat(stalls.excuse(List.of("n2"))).isEmpty();
+  }
+
+  private static Reply ok(String node) {
+    return Reply.of(node, EventType.OK, null);
   }
 }

@@ -1,0 +1,30 @@
+package dev.faultline.checkers.recovery;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a cluster lacks in order to be ready or recovered.
+ *
+ * @param nodes the nodes that the description concerns
+ * @param excuse why the answers do not count against the system; empty if they do
+ */
+public record Shortfall(String description, List<String> nodes, Optional<Excuse> excuse) {
+
+  /** Returns the description of {@code shortfall}, or the empty string if nothing is lacking. */
+  public static String describe(Optional<Shortfall> shortfall) {
+    return shortfall.map(Shortfall::description).orElse("");
+  }
+
+  /** Joins {@code clauses}; empty if there are none. */
+  static Optional<Shortfall> of(List<String> clauses, Collection<String> nodes) {
+    return Optional.of(
+            new Shortfall(String.join("; ", clauses), List.copyOf(nodes), Optional.empty()))
+        .filter(unused -> !clauses.isEmpty());
+  }
+
+  Shortfall with(Optional<Excuse> other) {
+    return new Shortfall(description, nodes, other);
+  }
+}
