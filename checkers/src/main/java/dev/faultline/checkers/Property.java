@@ -20,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 public record Property(
     String name, Status status, long evidence, @Nullable Cause cause, String detail) {
 
-  /**
-   * The function name of a nemesis event in which a run records a property that it could not show.
-   */
-  public static final String EVENT_FUNCTION = "property";
-
   /** This many failed attempts without a success, in one run or in a series, are not chance. */
   public static final int MIN_CONCLUSIVE_ATTEMPTS = 50;
 

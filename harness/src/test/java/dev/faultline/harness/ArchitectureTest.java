@@ -91,7 +91,7 @@ class ArchitectureTest {
    * them.
    */
   private static final String READERS =
-      "LogsChecker|FaultObservations|Liveness|FindingKinds|GivenOptions|StoredOptions"
+      "LogsChecker|StatsChecker|FaultObservations|Liveness|FindingKinds|GivenOptions|StoredOptions"
           + "|StoredScenario|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm";
 
   /**

@@ -5,6 +5,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,13 @@ public final class EarlierConclusions {
       }
     }
     return conclusions;
+  }
+
+  /** Returns the stored properties that the run could not show. */
+  public static Stream<Json> properties(History history) {
+    return IntStream.range(0, history.size())
+        .filter(event -> history.process(event) < 0 && history.f(event).equals("property"))
+        .mapToObj(history::value);
   }
 
   private static Json.Obj translate(Json.Obj value, String type) {

@@ -34,6 +34,11 @@ public final class RestartProperties {
   /** A final test command was not run before a rollback, because it is not repeatable. */
   public record CommandDeferred(String command, String file) implements Fact {}
 
+  /**
+   * The fault plan ended before a restart, which would have hidden the {@code failing} requests.
+   */
+  public record PlanAbandoned(String failing) implements Fact {}
+
   private RestartProperties() {}
 
   /** Returns the properties that the fact in {@code event} leaves unshown. */
@@ -44,6 +49,12 @@ public final class RestartProperties {
       String detail = "some keys could not be read before a restart, with no fault active";
       properties.add(Property.notShown("data before a restart", Cause.UNREADABLE, detail));
     }
+    Fact.read(value, PlanAbandoned.class)
+        .map(plan ->
+            "the remaining faults were skipped, because %s kept failing with no fault active"
+                .formatted(plan.failing))
+        .map(detail -> Property.notShown("fault plan completes", Cause.PLAN, detail))
+        .ifPresent(properties::add);
     Fact.read(value, RulesQueried.class)
         .ifPresent(queried -> {
           for (String rule : unansweredRules(history, queried.sinceNanos, event)) {

@@ -17,6 +17,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.migration.EarlierConclusions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,8 +123,7 @@ public final class StatsChecker implements Checker {
     properties.addAll(new FaultProperties(history, faults).all(requestedFaults));
     nemesisEvents(history, Fact.FUNCTION)
         .forEach(event -> properties.addAll(RestartProperties.of(history, event)));
-    nemesisEvents(history, Property.EVENT_FUNCTION)
-        .forEach(event -> properties.add(Property.of(history.value(event))));
+    EarlierConclusions.properties(history).forEach(each -> properties.add(Property.of(each)));
     // A later property replaces an earlier one with its name.
     Map<String, Property> byName = new LinkedHashMap<>();
     properties.forEach(property -> byName.put(property.name(), property));

@@ -3,9 +3,11 @@ package dev.faultline.checkers.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Script;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.stats.StatsChecker;
 import java.util.Collections;
@@ -91,6 +93,22 @@ class LivenessTest {
     script.phase("heal").phase("final");
 
     assertThat(unmet(new RecoveryChecker())).containsExactly("recovery not-shown");
+  }
+
+  @Test
+  void anAbandonedFaultPlanIsNotShown() {
+    script.did(0, "write", "1");
+    fact("PlanAbandoned", "'failing':'write through n1'");
+
+    assertThat(unmet(new StatsChecker())).contains("fault plan completes not-shown");
+  }
+
+  @Test
+  void aPropertyThatAnEarlierReleaseStoredStillCounts() {
+    Property stored = Property.notShown("fault plan completes", Cause.PLAN, "skipped");
+    script.did(0, "write", "1").nemesis("property", JsonWriter.toString(stored.json()));
+
+    assertThat(unmet(new StatsChecker())).contains("fault plan completes not-shown");
   }
 
   @Test

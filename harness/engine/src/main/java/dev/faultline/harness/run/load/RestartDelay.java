@@ -1,12 +1,10 @@
 package dev.faultline.harness.run.load;
 
-import dev.faultline.checkers.Cause;
-import dev.faultline.checkers.Property;
 import dev.faultline.checkers.service.Gap;
 import dev.faultline.checkers.service.OpenIntervals;
+import dev.faultline.checkers.stats.RestartProperties;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.RestartGate;
-import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.Trickle;
 import java.time.Duration;
@@ -111,13 +109,7 @@ public final class RestartDelay implements RestartGate {
     } else if (hasTime) {
       scheduler.after(ServiceFollowUp.POLL_INTERVAL.toNanos(), () -> poll(startNanos, isOpen));
     } else {
-      String reason =
-          "the remaining faults were skipped, because %s kept failing with no fault active"
-              .formatted(awaited.getFirst());
-      log.append(
-          new Observed(
-              Property.EVENT_FUNCTION,
-              Property.notShown("fault plan completes", Cause.PLAN, reason).json()));
+      log.record(new RestartProperties.PlanAbandoned(awaited.getFirst().toString()));
       isOpen.complete(false);
       timedOut.complete(true);
     }
