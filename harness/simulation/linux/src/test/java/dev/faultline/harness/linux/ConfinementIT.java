@@ -238,7 +238,8 @@ class ConfinementIT {
     List<String> copies = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       File file = new File(entry);
-      if (file.isDirectory() || file.getName().matches("(faultline|guava|failureaccess).*")) {
+      if (file.isDirectory()
+          || file.getName().matches("(faultline|guava|failureaccess|commons-io).*")) {
         String copy = root.resolve("classes" + copies.size()).toString();
         execute("cp", "-rL", entry, copy);
         copies.add(copy);
