@@ -83,10 +83,10 @@ public final class Models {
               "a number-register whose add returns the new sum"),
           collectionEntry(
               new SetOfValues(),
-              "add x, remove x, contains x, read; set=found need not start empty"),
+              "add x, remove x, contains x, read; set=[1,2] starts with these, set=found with any that are never added"),
           collectionEntry(
               Sequence.QUEUE,
-              "enqueue x, dequeue; first in, first out; queue=found need not start empty"),
+              "enqueue x, dequeue; first in, first out; queue=[1,2] and queue=found do not start empty"),
           collectionEntry(
               new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
           collectionEntry(
@@ -127,10 +127,15 @@ public final class Models {
   }
 
   private static Entry collectionEntry(BuiltInModel<?> model, String operations) {
-    Map<String, Model<?>> byParameter =
-        Map.of("", model, BuiltInModel.FOUND, new Preloaded<>(model));
     return new Entry(
-        model.name(), operations, parameter -> Optional.ofNullable(byParameter.get(parameter)));
+        model.name(),
+        operations,
+        parameter ->
+            parameter.isEmpty()
+                ? Optional.of(model)
+                : start(parameter)
+                    .filter(start -> start instanceof Json.Array || start.equals(Register.ANY))
+                    .map(start -> new Preloaded<>(model, start)));
   }
 
   private static Optional<Json> start(String parameter) {
@@ -175,11 +180,11 @@ public final class Models {
    * <p>Some models accept a parameter after the name. For a register it is the initial value
    * ({@code cas-register=0}), which defaults to null; with {@code cas-register=found}, each key may
    * start with any value. A counter takes its initial value in the same way ({@code counter=10},
-   * {@code counter=after,10}), and a set or a queue takes {@code found}. For a bank it is the total
-   * balance ({@code bank=100}), which defaults to the total of the first read. For a semaphore it
-   * is the number of permits ({@code semaphore=3}), which defaults to unlimited. A lock or
-   * semaphore that may refuse any call takes {@code spurious} as its last parameter ({@code
-   * mutex=spurious}, {@code semaphore=3,spurious}).
+   * {@code counter=after,10}), and a set or a queue takes {@code found} or an array of values. For
+   * a bank it is the total balance ({@code bank=100}), which defaults to the total of the first
+   * read. For a semaphore it is the number of permits ({@code semaphore=3}), which defaults to
+   * unlimited. A lock or semaphore that may refuse any call takes {@code spurious} as its last
+   * parameter ({@code mutex=spurious}, {@code semaphore=3,spurious}).
    */
   public static Optional<Model<?>> named(String name) {
     String strict = name.replaceFirst("[=,]" + Lock.SPURIOUS + "$", "");

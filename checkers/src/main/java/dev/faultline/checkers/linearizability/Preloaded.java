@@ -4,6 +4,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import java.util.ArrayList;
@@ -14,19 +15,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set or a queue that may start with any distinct values that no operation adds.
+ * A set or a queue that starts with declared values, or with any distinct values that no operation
+ * adds.
  *
- * <p>Each such value that a client saw must have been there from the start, and any other can only
- * rule out orders. So the history is checked as if those values had been added before its first
- * event.
+ * <p>In the latter case, each such value that a client saw must have been there from the start, and
+ * any other can only rule out orders. So the history is checked as if those values had been added
+ * before its first event.
  *
  * @param delegate the model of the empty collection
+ * @param start an array of the initial values, or {@link Register#ANY}
  */
-record Preloaded<S>(BuiltInModel<S> delegate) implements BuiltInModel<S>, ForwardingModel<S> {
+record Preloaded<S>(BuiltInModel<S> delegate, Json start)
+    implements BuiltInModel<S>, ForwardingModel<S> {
 
   @Override
   public String description() {
-    return name() + "=" + FOUND;
+    return name() + "=" + (start instanceof Json.Array ? JsonWriter.toString(start) : FOUND);
   }
 
   @Override
@@ -49,7 +53,10 @@ record Preloaded<S>(BuiltInModel<S> delegate) implements BuiltInModel<S>, Forwar
     String add = delegate instanceof SetOfValues ? SetOfValues.ADD : Sequence.QUEUE.put();
     List<Event> loads = new ArrayList<>();
     for (int[] invocations : KeyHistory.invocationsByKey(history, limits)) {
-      for (Json value : contents(new KeyHistory(history, delegate, invocations).all(limits), add)) {
+      for (Json value :
+          start instanceof Json.Array(List<Json> declared)
+              ? declared
+              : contents(new KeyHistory(history, delegate, invocations).all(limits), add)) {
         Event invocation = Event.invoke(0, add, history.key(invocations[0]), value);
         loads.addAll(List.of(invocation, invocation.ok(value)));
       }
