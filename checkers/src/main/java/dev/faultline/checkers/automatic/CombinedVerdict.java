@@ -18,9 +18,12 @@ import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -75,7 +78,18 @@ public final class CombinedVerdict {
       }
       refuted.add(result);
     }
-    return refuted.getLast(); // The most permissive model has the evidence that holds for all.
+    // The evidence that holds for all models is that of the most permissive one. Initial values are
+    // alternatives, so among those it is the evidence of the one that explains the most.
+    return recognition.candidates().equals(ModelTable.MULTI_REGISTERS)
+        ? Collections.max(refuted, Comparator.comparingInt(CombinedVerdict::firstImpossibleEvent))
+        : refuted.getLast();
+  }
+
+  private static int firstImpossibleEvent(CheckResult result) {
+    return result.violations().stream()
+        .mapToInt(finding -> Objects.requireNonNullElse(finding.impossibleEvent(), 0))
+        .min()
+        .orElse(0);
   }
 
   private static Budget remainingBudget(Budget budget, long startNanos) {

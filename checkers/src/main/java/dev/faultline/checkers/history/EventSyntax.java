@@ -25,14 +25,18 @@ public final class EventSyntax {
 
   /**
    * Returns the canonical function name of a transaction's micro-operation: {@code w} for {@code
-   * ":w"} and {@code "W"}, and {@code write} for {@code "set"}.
+   * ":w"}, {@code "W"}, {@code "write"} and {@code "set"}.
    */
   public static String microOperation(String name) {
     return switch (name) {
       case "r", "w", "append" -> name;
       default -> {
         String normalized = normalize(name).toLowerCase(Locale.ROOT);
-        yield normalized.equals("set") ? "write" : normalized;
+        yield switch (normalized) {
+          case "read" -> "r";
+          case "write", "set" -> "w";
+          default -> normalized;
+        };
       }
     };
   }

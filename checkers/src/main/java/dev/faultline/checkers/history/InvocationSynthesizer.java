@@ -23,9 +23,9 @@ final class InvocationSynthesizer {
       List.of("read", "dequeue", "drain", "pop", "generate", "acquire", "release");
 
   /** The names of micro-operations that read. */
-  private static final List<String> READS = List.of("r", "read", "get");
+  private static final List<String> READS = List.of("r", "get");
 
-  private static final List<String> WRITES = List.of("w", "append", "write", "put");
+  private static final List<String> WRITES = List.of("w", "append", "put");
 
   private InvocationSynthesizer() {}
 

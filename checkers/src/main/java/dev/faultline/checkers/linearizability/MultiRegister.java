@@ -20,8 +20,7 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
 
   private static final String TXN = "txn";
   private static final int FIELDS_PER_STEP = 3;
-  private static final Set<String> READ_FUNCTIONS = Set.of("r", "read", "get");
-  private static final Set<String> WRITE_FUNCTIONS = Set.of("w", "write");
+  private static final Set<String> READ_FUNCTIONS = Set.of("r", "get");
 
   @Override
   public String name() {
@@ -113,7 +112,7 @@ record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>>
 
   private static boolean isWrite(Json function) {
     return function instanceof Json.Text(String text)
-        && WRITE_FUNCTIONS.contains(EventSyntax.microOperation(text));
+        && EventSyntax.microOperation(text).equals("w");
   }
 
   private static boolean isRead(Json function) {

@@ -95,6 +95,17 @@ record SumOrder(
                         formatter.describeAt(operations.invocation(other), describeRead(other))));
   }
 
+  private Contradiction gapContradiction(int previous, int next, long reached) {
+    return Contradiction.of(previous, next)
+        .describedAs(
+            ObjectAnomaly.NOT_LINEARIZABLE,
+            formatter ->
+                "%s, but no remaining additions lead there from %d"
+                    .formatted(
+                        formatter.describeAt(operations.invocation(next), describeRead(next)),
+                        reached));
+  }
+
   private String describeRead(int operation) {
     return "read "
         + observedSums[operation]
@@ -121,7 +132,9 @@ record SumOrder(
         pool.add(indeterminate[invoked++]);
       }
       if (!pool.fill(sumBefore(next) - reached, all)) {
-        return haveEqualAmounts ? Contradiction.of() : ObjectAlgorithm.UNDECIDED;
+        return haveEqualAmounts
+            ? gapContradiction(order.get(Math.max(0, position - 1)), next, reached)
+            : ObjectAlgorithm.UNDECIDED;
       }
       all.add(next);
       reached = observedSums[next];

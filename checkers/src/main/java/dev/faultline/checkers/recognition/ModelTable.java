@@ -312,7 +312,7 @@ public final class ModelTable {
     if (areAmong(steps, ETCD_STEPS)) {
       return List.of(new Linearizable("etcd-kv", reason));
     }
-    return areAmong(steps, "r w read write get") ? MULTI_REGISTERS : List.of();
+    return areAmong(steps, "r w get") ? MULTI_REGISTERS : List.of();
   }
 
   private List<Candidate> leaseCandidates() {

@@ -23,7 +23,8 @@ class ModelTableTest {
           txn [["r",1,null]] -> [["r",1,[2]]]                 | append
           read [["r",1]] -> [["r",1,[2]]]; write [["append",1,2]] -> [["append",1,2]] | append
           txn [["r",1,null]] -> [["r",1,0]]; txn [["w",1,2]] -> [["w",1,2]] | wr
-          txn [["write",1,2]] -> [["write",1,2]]              | multi-register
+          txn [["write",1,2]] -> [["write",1,2]]              | wr
+          txn [["get",1,null],["w",1,2]] -> [["get",1,null],["w",1,2]] | multi-register
           txn [["put",1,2]] -> [["put",1,2]]                  | etcd-kv
           transfer {"from":0,"to":1,"amount":5} -> null; read null -> {"0":5} | bank=100
           enqueue 1 -> 1; dequeue null -> 1                   | queue
