@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -119,10 +120,10 @@ final class MappedEvents {
         event.eventType() == EventType.OK ? Mapping.Outcome.OK : Mapping.Outcome.INFO;
     if (mapping.invoke() != null || !mapping.outcomes().isEmpty()) {
       outcome = row.over(invocation.row()).outcome();
-      event.type = Json.of(MappedRow.typeOf(outcome, invocation.f()).word());
-      OperationError error = MappedRow.errorOf(outcome, invocation.f());
+      event.type = Json.of(row.typeOf(outcome, invocation.f()).word());
+      OperationError error = row.errorOf(outcome, invocation.f());
       event.error = error == null ? Json.NULL : Json.of(error.code());
-      event.value = outcome == Mapping.Outcome.ABSENT ? Json.NULL : event.value;
+      event.value = Optional.ofNullable(row.resultOf(outcome, invocation.f())).orElse(event.value);
     }
     if (invocation.rule() != null) {
       unseenResults.add(row, invocation.rule(), outcome);

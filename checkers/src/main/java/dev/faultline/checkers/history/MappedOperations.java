@@ -96,12 +96,12 @@ final class MappedOperations {
         new Event(
             0,
             0,
-            MappedRow.typeOf(outcome, f),
+            row.typeOf(outcome, f),
             f,
             keys.name(row.key(rule)),
             row.result(rule, f, argument, outcome),
             EventFactory.nodeName(row.get(mapping.node())),
-            MappedRow.errorOf(outcome, f),
+            row.errorOf(outcome, f),
             null);
     timeline.add(row.get(mapping.client()), callTime, returnTime, argument, completion);
     return completion;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,11 @@ record MappedRow(Mapping mapping, Json[] fields) {
       Set.of("cas", "add", "remove", "acquire", "release");
   private static final Set<String> COUNTERS = Set.of("counter", "number-register");
 
+  private static final Set<String> CONDITIONAL = Set.of("cas", "acquire", "release");
+  private static final Set<String> REGISTERS =
+      Set.of("", "cas-register", "register", "map", "number-register");
+  private static final OperationError KEY_ABSENT =
+      new OperationError(OperationError.KEY_ABSENT, "the key did not exist", true);
   private static final OperationError MISMATCH =
       new OperationError(OperationError.COMPARE_FAILED, "another value was there", true);
 
@@ -73,6 +79,10 @@ record MappedRow(Mapping mapping, Json[] fields) {
   String function(Mapping.FunctionRule rule) {
     Json name = get(rule.f());
     if (name instanceof Json.Text(String f)) {
+      if (mapping.client() == null && mapping.times().call() != null && hasOwners()) {
+        throw new IllegalHistoryException(
+            "", "the model needs to know who calls " + f, "add client to the mapping");
+      }
       return f;
     }
     if (name instanceof Json.Int(long number) && mapping.isVerbatim()) {
@@ -112,7 +122,7 @@ record MappedRow(Mapping mapping, Json[] fields) {
   /** Returns the value of a completion. Without a result, it repeats the argument, as in Jepsen. */
   Json result(Mapping.FunctionRule rule, String f, Json argument, Mapping.Outcome outcome) {
     if (outcome != Mapping.Outcome.OK) {
-      return outcome == Mapping.Outcome.ABSENT ? Json.NULL : argument;
+      return Objects.requireNonNullElse(resultOf(outcome, f), argument);
     }
     Template result = rule.result();
     if (result == null) {
@@ -164,24 +174,61 @@ record MappedRow(Mapping mapping, Json[] fields) {
         || (f.equals("add") && returnsSums());
   }
 
+  private boolean hasOwners() {
+    return mapping.model().filter(name -> name.matches("(owned|reentrant)-.*")).isPresent();
+  }
+
   private boolean returnsSums() {
     return mapping.modelWords().contains("after") || mapping.modelWords().contains("before");
   }
 
-  static EventType typeOf(Mapping.Outcome outcome, String f) {
+  EventType typeOf(Mapping.Outcome outcome, String f) {
     return switch (outcome) {
-      case OK, ABSENT -> errorOf(outcome, f) == null ? EventType.OK : EventType.FAIL;
-      case FAIL, MISMATCH -> EventType.FAIL;
+      case OK -> EventType.OK;
+      case ABSENT, MISMATCH -> errorOf(outcome, f) == null ? EventType.OK : EventType.FAIL;
+      case FAIL -> EventType.FAIL;
       case INFO -> EventType.INFO;
     };
   }
 
-  /** Returns why a conditional update was refused, or null if the outcome is no refusal. */
-  static @Nullable OperationError errorOf(Mapping.Outcome outcome, String f) {
-    if (outcome == Mapping.Outcome.ABSENT && Synonyms.canonical(f).equals("cas")) {
-      return new OperationError(OperationError.KEY_ABSENT, "the key did not exist", true);
+  /**
+   * Returns why a call was refused, or null if the outcome is no refusal. A refusal says something
+   * about the state, so the model must be able to check it.
+   */
+  @Nullable OperationError errorOf(Mapping.Outcome outcome, String name) {
+    boolean isAbsent = outcome == Mapping.Outcome.ABSENT;
+    if ((!isAbsent && outcome != Mapping.Outcome.MISMATCH) || resultOf(outcome, name) != null) {
+      return null;
     }
-    return outcome == Mapping.Outcome.MISMATCH ? MISMATCH : null;
+    String f = Synonyms.canonical(name);
+    String model = mapping.modelWords().getFirst();
+    boolean readsNull = isAbsent && REGISTERS.contains(model);
+    if (!mapping.isVerbatim()
+        && !readsNull
+        && !CONDITIONAL.contains(f)
+        && !model.equals("etcd-kv")) {
+      throw new IllegalHistoryException(
+          "",
+          "the model cannot check the outcome %s of %s"
+              .formatted(isAbsent ? "absent" : "mismatch", name),
+          "map it to a conditional function such as cas, or give it the outcome fail");
+    }
+    return isAbsent ? KEY_ABSENT : MISMATCH;
+  }
+
+  /** Returns the result with which the model of {@code f} reports an outcome, if it has one. */
+  @Nullable Json resultOf(Mapping.Outcome outcome, String name) {
+    String f = Synonyms.canonical(name);
+    boolean isAbsent = outcome == Mapping.Outcome.ABSENT;
+    boolean isSet = f.equals("contains") || mapping.modelWords().getFirst().equals("set");
+    if (isSet && !f.equals("read")) {
+      boolean adds = f.equals("add") || f.equals("write");
+      return outcome == Mapping.Outcome.MISMATCH || (isAbsent && !adds) ? Json.of(false) : null;
+    }
+    // The user's own model gets an absent key as the result null.
+    return isAbsent && (READS.contains(f) || (mapping.isVerbatim() && !f.equals("cas")))
+        ? Json.NULL
+        : null;
   }
 
   /** Returns the fields of this completion, with those of its invocation where it has none. */

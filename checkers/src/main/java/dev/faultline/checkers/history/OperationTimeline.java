@@ -309,8 +309,9 @@ final class OperationTimeline {
           operations.completion(
               order[next.operationIndex()], next.process(), next.returnTime() - timeOrigin);
       sink.accept(completion);
-      // Locks and sessions belong to a process, so a named client keeps it after a timeout.
-      if (client.isNamed || completion.type() != EventType.INFO) {
+      // Locks and sessions belong to a process. A named client keeps it even after a timeout, and
+      // operations without a client must not share one.
+      if (client.isNamed) {
         client.idleProcesses.add(next.process());
       }
     }

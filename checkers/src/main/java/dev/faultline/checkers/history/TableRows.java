@@ -195,9 +195,10 @@ final class TableRows extends Rows {
     }
   }
 
-  /** Concatenated files repeat their header. */
+  /** Concatenated files repeat their header, and Markdown and SQL shells underline it. */
   private boolean isSkipped(Cells cells) {
     return cells.texts.equals(header.names())
+        || (cells.line == 1 && String.join("", cells.texts).matches("[-+:= ]+"))
         || (skip != null
             && skip.matcher(String.join("" + header.separator(), cells.texts)).lookingAt());
   }

@@ -1,5 +1,5 @@
 /**
- * A small JSON tree with a reader and a writer, so that this module needs no dependencies.
+ * An immutable JSON tree, which is compact and compares numbers by value. Jackson parses it.
  *
  * <p><b>Problem.</b> A history has millions of short lines, and its writer may have been killed in
  * the middle of one. The reader must report the position and cause of any error. No input may

@@ -60,7 +60,7 @@ record StrictLock<S>(Lock<S> lock) implements Model<S> {
     History history = key.history();
     FindingFactory names = new FindingFactory(history);
     int invocation = history.counterpart(completion);
-    return "%s %s of %s at %s%s was refused although %s allows it; if the lock may fail spuriously or time out, use --model %s"
+    return "%s %s of %s at %s%s was refused although %s allows it; if the lock may fail spuriously or time out, use the model %s"
         .formatted(
             key.operation(invocation).call().answer() == Call.Answer.REFUSED
                 ? "the"

@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,13 @@ public record Condition(List<Test> tests) {
       return false;
     }
 
+    private boolean implies(Test other) {
+      return field.equals(other.field)
+          && Objects.equals(part, other.part)
+          && values.stream()
+              .allMatch(mine -> other.values.stream().anyMatch(each -> isSame(each, mine)));
+    }
+
     private static boolean isSame(Json value, Json found) {
       if (!(value instanceof Json.Text) && !(found instanceof Json.Text)) {
         return value.equals(found);
@@ -49,6 +57,11 @@ public record Condition(List<Test> tests) {
       }
     }
     return true;
+  }
+
+  /** Returns whether {@code other} is certain to hold for every row for which this holds. */
+  boolean implies(Condition other) {
+    return other.tests.stream().allMatch(test -> tests.stream().anyMatch(own -> own.implies(test)));
   }
 
   /** Returns a string as it is, and any other value as JSON. */

@@ -114,7 +114,7 @@ public record Mapping(
     INFO,
     /** It was refused because its condition was false. */
     MISMATCH,
-    /** It took effect, and its result is null. */
+    /** It had no effect, because it found no such key or element. */
     ABSENT
   }
 

@@ -83,6 +83,8 @@ final class MappingParser {
         list(top.get("functions")).stream().map(this::function).toList();
     List<Mapping.OutcomeRule> outcomes =
         list(top.get("outcomes")).stream().map(this::outcome).toList();
+    requireReachable("functions", functions.stream().map(Mapping.FunctionRule::when).toList());
+    requireReachable("outcomes", outcomes.stream().map(Mapping.OutcomeRule::when).toList());
     List<Template.Field> results =
         functions.stream()
             .flatMap(rule ->
@@ -107,6 +109,19 @@ final class MappingParser {
         Set.copyOf(list(top.get("absent"))),
         results,
         isVerbatim);
+  }
+
+  /** The fields of a rule that never applies would count as used, and could hide a violation. */
+  private static void requireReachable(String key, List<Condition> rules) {
+    for (int later = 1; later < rules.size(); later++) {
+      for (int earlier = 0; earlier < later; earlier++) {
+        if (rules.get(later).implies(rules.get(earlier))) {
+          throw new IllegalArgumentException(
+              "rule %d in %s never applies, because rule %d takes its rows; put the narrower rule first"
+                  .formatted(later + 1, key, earlier + 1));
+        }
+      }
+    }
   }
 
   private static Mapping.RowFormat rows(Json rows) {

@@ -57,6 +57,64 @@ class MappingTest {
   }
 
   @Test
+  void aLockWithOwnersNeedsClients() throws IOException {
+    ForeignFile file = rows("'op':'acquire'", "'op':'release'");
+    String rest = TIMES + "functions: {f: .op}";
+
+    assertThat(file.judged("model: mutex\n" + rest)).startsWith("VALID");
+    assertThatThrownBy(() -> file.judged("model: owned-mutex\n" + rest))
+        .hasMessageContaining("add client");
+  }
+
+  @Test
+  void operationsWithoutAClientShareNoSession() throws IOException {
+    History history = rows("'op':'put','v':1", "'op':'get','v':1").read(REGISTER);
+
+    assertThat(history.process(2)).isNotEqualTo(history.process(0));
+  }
+
+  @Test
+  void theLineBelowAHeaderIsNoRow() throws IOException {
+    String table =
+        "| s | e | op | v |\n|---|--:|---|---|\n| 1 | 2 | put | 1 |\n| 3 | 4 | get | 2 |\n";
+
+    assertThat(ForeignFile.of(directory, "table", table).judged(REGISTER)).startsWith("INVALID");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"read, missed T2's write of 5", "get, given that"})
+  void aViolationOfTransactionsNamesTheStaleRead(String read, String evidence) throws IOException {
+    String step = "'t':[['%s','y',null]]".formatted(read);
+    ForeignFile file = rows(step, "'t':[['write','y',5]]", step);
+
+    assertThat(file.judged("model: wr\n" + TIMES + "functions: {f: txn, argument: .t, result: .t}"))
+        .startsWith("INVALID")
+        .contains(evidence)
+        .doesNotContain("whatever the other clients did");
+  }
+
+  @Test
+  void aGapBetweenSumsNamesTheSumBeforeIt() throws IOException {
+    ForeignFile file = rows("'op':'add','n':1,'v':1", "'op':'read','v':8");
+    String functions = "functions: {f: .op, argument: .n, result: .v}";
+
+    assertThat(file.judged("model: counter=after\n" + TIMES + functions))
+        .startsWith("INVALID")
+        .doesNotContain("whatever the other clients did");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"set=[1,2]|VALID", "set=[1]|INVALID", "set=[1,2,3]|INVALID"})
+  void theInitialElementsMayBeDeclared(String model, String verdict) throws IOException {
+    ForeignFile file = rows("'op':'read','v':[1,2]", "'op':'add','n':2,'v':false");
+    String functions = "functions: {f: .op, argument: .n, result: .v}";
+
+    assertThat(file.judged("model: " + model + "\n" + TIMES + functions)).startsWith(verdict);
+  }
+
+  @Test
   void anAbsentKeyDiffersFromAnEmptyValueUnlessDeclared() throws IOException {
     ForeignFile file = rows("'op':'put','v':''", "'op':'get','v':'','found':false");
     String outcomes = "outcomes: [{when: {.found: false}, is: absent}, {is: ok}]\n";
@@ -241,6 +299,8 @@ class MappingTest {
           time: {at: .a, unit: h}         | time.unit must be ns, us, ms or s
           rows: {pattern: '(a'}           | rows.pattern: Unclosed group
           outcomes: {is: maybe}           | must be ok, fail, info, mismatch or absent
+          outcomes: [{is: ok}, {is: info}] | rule 2 in outcomes never applies
+          functions: [{when: {.a: [X, y]}, f: put}, {when: {.a: x, .b: 1}, f: cas}] | because rule 1
           events: {pair: .id}             | events needs invoke
           {model: a, model: b}            | appears twice
           [a                              | line 1

@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.HistoryFormat;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.mapping.Mapping;
 import dev.faultline.checkers.transactions.Workload;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -88,6 +90,10 @@ final class HistoryReadingOptions {
     String declared = mapping().model().orElse(null);
     if (declared != null && option != null && !declared.equals(option)) {
       throw new UserError("--model", "the mapping declares the model " + declared + "; remove one");
+    }
+    if (declared == null && option != null && mappingFile != null) {
+      // What an outcome or a result means depends on the model.
+      mapping = mapping().over(new Json.Obj(Map.of("model", Json.of(option))));
     }
     return declared == null ? option : Workload.named(declared).isPresent() ? null : declared;
   }
