@@ -106,26 +106,32 @@ final class LayoutSurvey {
     try (Rows unused = Rows.open(file, HistoryFormat.CSV, Mapping.NONE)) {
       return "";
     } catch (HistoryFormatException withoutHeader) {
-      String line =
+      List<String> lines =
           beginning
               .lines()
               .map(String::strip)
               .filter(each -> !each.isEmpty() && !each.startsWith("#"))
-              .findFirst()
-              .orElse("");
-      String separator = Pattern.quote("" + TableRows.separatorOf(line));
-      int cells = line.split(separator, -1).length;
-      IntStream columns =
-          IntStream.rangeClosed(
-              1, Math.min(MAX_VALUES, cells > 2 ? cells : line.split("\\s+").length));
+              .toList();
+      String line = lines.isEmpty() ? "" : lines.get(lines.size() / 2); // The first may be a title.
+      int cells = line.split(Pattern.quote("" + TableRows.separatorOf(line)), -1).length;
+      String[] words = line.split("\\s+");
       return cells > 2
-          ? columns
+          ? IntStream.rangeClosed(1, Math.min(MAX_VALUES, cells))
               .mapToObj(i -> "c" + i)
               .collect(Collectors.joining(", ", "rows: {columns: [", "], skip: '#'}\n"))
-          : columns
-              .mapToObj(i -> "(?<c" + i + ">\\S+)")
+          : IntStream.range(0, Math.min(MAX_VALUES, words.length))
+              .mapToObj(i -> group(words[i], line, "c" + (i + 1)))
               .collect(Collectors.joining(" +", "rows: {pattern: '", "', skip: '#'}\n"));
     }
+  }
+
+  /** Returns the pattern for a word of {@code line}. A word such as {@code op=get} has a name. */
+  private static String group(String word, String line, String fallback) {
+    String name = word.split("=", 2)[0];
+    return word.matches("(?!c\\d|json=)[A-Za-z][A-Za-z0-9]*=.*")
+            && line.split("\\b" + name + "=", -1).length == 2
+        ? "%1$s=(?<%1$s>\\S*)".formatted(name)
+        : "(?<" + fallback + ">\\S+)";
   }
 
   private void add(Map<String, Json> row) {

@@ -201,6 +201,8 @@ public final class MappingProposal {
         parts =
             Optional.ofNullable(composite)
                     .or(() -> argument)
+                    .or(() ->
+                        Optional.of("?").filter(unused -> EventFactory.needsArgument(recorded)))
                     .map(each -> "argument: " + each + ", ")
                     .orElse("")
                 + "result: ?";

@@ -54,6 +54,11 @@ class MappingProposalTest {
         12:00 INFO {"p":"a","phase":"return","op":"read","result":2,"id":2,"ts":40}
         """,
         """
+        # Load test
+        start=1 end=2 worker=a op=put value=1
+        start=3 end=4 worker=a op=get value=2
+        """,
+        """
         {:process 0 :type :invoke :f :write :value 1 :mood :calm}
         {:process 0 :type :ok :f :write :value 1}
         {:process 0 :type :invoke :f :read}
@@ -69,6 +74,13 @@ class MappingProposalTest {
             HistoryFormatException.class, e -> assertThat(e.needsMapping()).isTrue());
     assertThatThrownBy(() -> file.read(proposal)).hasMessageContaining("replace the ?");
     assertThat(file.judged(complete(proposal))).as(proposal).startsWith("INVALID");
+  }
+
+  @Test
+  void anArgumentThatNoNameSuggestsIsAQuestion() throws IOException {
+    String row = "{\"op\":\"put\",\"body\":1,\"call\":1,\"return\":2}";
+
+    assertThat(propose(ForeignFile.of(directory, "history", row))).contains("put, argument: ?");
   }
 
   @Test
