@@ -19,13 +19,13 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** All faults are being removed. */
   public static final String HEAL = "heal";
 
-  /** The run took the cluster for recovered. The checker judges the answers again. */
+  /** The run considered the cluster recovered. The checker evaluates the answers again. */
   public static final String RECOVERED = "recovered";
 
   /** The run gave up waiting for recovery. */
   public static final String UNRECOVERED = "unrecovered";
 
-  /** The member of {@link #UNRECOVERED} that tells people which condition was not met. */
+  /** The member of {@link #UNRECOVERED} that describes the unmet condition. */
   public static final String UNMET_CONDITION = "missing";
 
   /** The member of {@link #UNRECOVERED} with the harness's own scheduling delay during the wait. */
@@ -36,7 +36,7 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    */
   public static final String TASKS_PER_PROCESSOR = "tasksPerProcessor";
 
-  /** The member of {@link #UNRECOVERED} that says why a fault could not be injected or removed. */
+  /** The member of {@link #UNRECOVERED} with the error of injecting or removing a fault. */
   public static final String FAILED_FAULT = "failedFault";
 
   /** The final reads are performed. */

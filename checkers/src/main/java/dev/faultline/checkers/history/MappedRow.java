@@ -192,8 +192,8 @@ record MappedRow(Mapping mapping, Json[] fields) {
   }
 
   /**
-   * Returns why a call was refused, or null if the outcome is no refusal. A refusal says something
-   * about the state, so the model must be able to check it.
+   * Returns why a call was refused, or null if the outcome is no refusal. A refusal is an
+   * observation of the state, so the model must be able to check it.
    */
   @Nullable OperationError errorOf(Mapping.Outcome outcome, String name) {
     boolean isAbsent = outcome == Mapping.Outcome.ABSENT;

@@ -42,7 +42,7 @@ public final class ProgressView {
   private @Nullable ReplicaLag lag;
   private boolean isOver;
 
-  /** The index of the last event that was judged. */
+  /** The index of the last event that was evaluated. */
   private int lastEvent;
 
   ProgressView(long nowNanos, WaitFact.ProgressBegan settings) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 public record ReplicaLag(
     String node, long position, long highest, long stuckNanos, Optional<Excuse> excuse) {
 
-  /** Returns the lag of {@code node}, on which {@code judge} has passed {@code judgment}. */
+  /** Returns the lag of {@code node}, given the {@code judgment} of its progress. */
   static ReplicaLag judged(String node, LivenessJudge judge, Judgment judgment) {
     return new ReplicaLag(
         node,

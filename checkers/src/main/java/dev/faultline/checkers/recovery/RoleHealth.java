@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public record RoleHealth(String role, Map<String, String> errors, Optional<StatusPoll> poll) {
 
-  /** Returns the shortfall of the first role that has one, with the nodes of all that do. */
+  /** Returns the shortfall of the first role that has one, with the nodes of all such roles. */
   public static Optional<Shortfall> shortfall(List<RoleHealth> roles, Set<String> damaged) {
     List<Shortfall> all = roles.stream().flatMap(role -> role.shortfall(damaged).stream()).toList();
     return Shortfall.of(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a cluster lacks in order to be ready or recovered.
+ * An unmet condition for the readiness or recovery of a cluster.
  *
  * @param nodes the nodes that the description concerns
  * @param excuse why the answers do not count against the system; empty if they do

@@ -4,7 +4,7 @@ import dev.faultline.checkers.faults.Fact;
 import java.util.List;
 import java.util.Optional;
 
-/** The facts of the waits for recovery and progress, which {@link Liveness} judges. */
+/** The facts of the waits for recovery and progress, which {@link Liveness} evaluates. */
 public interface WaitFact extends Fact {
 
   /** Declares a kind of operation, with the level of service that its success shows. */
@@ -47,7 +47,7 @@ public interface WaitFact extends Fact {
   /** A probe of the leader, or of all nodes if there is none. */
   record LeaderProbes(Probes probes) implements WaitFact {}
 
-  /** The wait for recovery threw an exception, or the driver found an error of its own. */
+  /** The wait for recovery threw an exception, or the driver reported a client error. */
   record ClientError(String message) implements WaitFact {}
 
   /** Progress will be checked, which gives the cluster {@code limitNanos} to show some. */
@@ -84,6 +84,6 @@ public interface WaitFact extends Fact {
   /** Progress is no longer checked. */
   record ProgressEnded() implements WaitFact {}
 
-  /** The driver found an error of its own after a stall. */
+  /** The driver reported a client error after a stall. */
   record StallDiagnosis(String error) implements WaitFact {}
 }

@@ -92,7 +92,7 @@ final class HistoryReadingOptions {
       throw new UserError("--model", "the mapping declares the model " + declared + "; remove one");
     }
     if (declared == null && option != null && mappingFile != null) {
-      // What an outcome or a result means depends on the model.
+      // The meaning of an outcome or a result depends on the model.
       mapping = mapping().over(new Json.Obj(Map.of("model", Json.of(option))));
     }
     return declared == null ? option : Workload.named(declared).isPresent() ? null : declared;

@@ -46,7 +46,7 @@ public final class RunLog {
     return state;
   }
 
-  /** Returns the view of the stored events that judges the waits of the run. */
+  /** Returns the view of the stored events that evaluates the waits of the run. */
   public Liveness liveness() {
     return liveness;
   }

@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steers the main phase so that the {@link ProgressView} can judge it. The next fault, or the end
+ * Steers the main phase so that the {@link ProgressView} can check it. The next fault, or the end
  * of the current one, often causes an election that repairs a stuck cluster. So if a {@link
  * HealthyMajority} acknowledges no write, or a node applies nothing although no fault is active,
  * this class escalates in steps:
