@@ -36,7 +36,6 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -261,8 +260,9 @@ record DiskCalls(Scheduler scheduler) implements SyscallHandler {
       default -> {
         byte[] data = write.buffers().gather(call, 0, length);
         long vector = call.scratch(SIZEOF_IOVEC + length);
-        ByteBuffer iovec = Structs.allocate(SIZEOF_IOVEC + length);
-        call.write(vector, iovec.putLong(vector + SIZEOF_IOVEC).putLong(length).put(data).array());
+        byte[] iovec = new byte[SIZEOF_IOVEC + length];
+        Structs.of(iovec).putLong(vector + SIZEOF_IOVEC).putLong(length).put(data);
+        call.write(vector, iovec);
         arguments[1] = vector;
         arguments[2] = 1;
       }
