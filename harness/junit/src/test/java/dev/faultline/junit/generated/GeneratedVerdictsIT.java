@@ -103,7 +103,7 @@ class GeneratedVerdictsIT {
 
   @Test
   void anOutageIsNotForgottenWhileTheLoadIsATrickle() throws IOException {
-    GeneratedCase generated = new GeneratedCase(92_340_975, directory);
+    GeneratedCase generated = new GeneratedCase(92_411_885, directory);
 
     assertThat(generated.execute()).as(generated::output).isNotZero();
   }
