@@ -33,9 +33,9 @@ public record Attempt(
     @Nullable OperationError error,
     long completedNanos) {
 
-  /** Conflicts, held locks and rate limits, which the load itself causes. */
+  /** Conflicts and held locks, which the load itself causes. */
   private static final Set<String> CONTENTION_CODES =
-      Set.of("conflict", "40001", "40P01", LockFunctions.TAKEN, "http-429");
+      Set.of("conflict", "40001", "40P01", LockFunctions.TAKEN);
 
   private static final Set<String> READ_ONLY_KINDS =
       Set.of("read-only txn", LockFunctions.RENEW, LockFunctions.OBSERVE);

@@ -65,6 +65,7 @@ class GeneratedOutagesTest {
     double severity = random.nextDouble();
     int upMillis = random.nextInt(2_000, 8_000);
     int interval = random.nextInt(20, 60);
+    String refusal = seed % 2 == 0 ? "http-503" : "http-429";
     List<Event> events = new ArrayList<>();
     if (story.hasFault) {
       Json fault = new Json.Obj(Map.of("id", Json.of("f1")));
@@ -103,7 +104,7 @@ class GeneratedOutagesTest {
               "n1",
               null,
               null);
-      String code = isRefused ? "http-503" : latency > timeout ? "timeout" : "";
+      String code = isRefused ? refusal : latency > timeout ? "timeout" : "";
       long end = now + (long) Math.min(latency, timeout);
       events.add(read);
       events.add(
