@@ -23,6 +23,7 @@ import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.checkers.recovery.Liveness.Conclusion;
 import dev.faultline.checkers.recovery.RecoveryView.Recovery;
 import dev.faultline.checkers.service.ClientErrors;
+import dev.faultline.checkers.stats.RestartProperties;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class RecoveryChecker implements Checker {
           Excuse.Kind.UNFINISHED, "the history ends before the wait for recovery was over");
     }
     return unknownIfExternalFaultActive(history, faults, heal, wait.event())
-        .orElseGet(() -> checkTimeout(heal, wait.event(), shortfall, recording, findings));
+        .orElseGet(() -> checkTimeout(faults, wait.event(), shortfall, recording, findings));
   }
 
   /**
@@ -202,12 +203,18 @@ public final class RecoveryChecker implements Checker {
   }
 
   private static Property checkTimeout(
-      Phase heal, int end, Shortfall shortfall, Recording recording, List<Finding> findings) {
+      FaultWindows faults,
+      int end,
+      Shortfall shortfall,
+      Recording recording,
+      List<Finding> findings) {
+    Phase heal = faults.phase(Phase.HEAL).orElseThrow();
     String unmetCondition = shortfall.description();
     String claim =
-        "the cluster did not recover within %s after all faults were healed at %s%s"
+        "the cluster did not recover within %s after %s at %s%s"
             .formatted(
                 Times.duration(recording.history().timeNanos(end) - heal.timeNanos()),
+                faults.windows().isEmpty() ? "the main phase ended" : "all faults were healed",
                 Times.instant(heal.timeNanos()),
                 unmetCondition.isEmpty() ? "" : ": " + unmetCondition);
     Json value = recording.history().value(end);
@@ -231,6 +238,8 @@ public final class RecoveryChecker implements Checker {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
     }
+    List<String> lines = new ArrayList<>(RestartProperties.abandonments(recording.history()));
+    lines.addAll(crash == null ? slownessAdvice(recording.history(), heal, end) : List.of());
     List<Integer> events = List.of(heal.event(), end);
     Finding finding =
         new Finding(
@@ -241,7 +250,7 @@ public final class RecoveryChecker implements Checker {
                 events,
                 List.of())
             .with(about)
-            .withLines(crash == null ? slownessAdvice(recording.history(), heal, end) : List.of())
+            .withLines(lines)
             .withImpossibleEvent(end);
     findings.add(finding);
     return Property.violated(NAME, finding.claim());

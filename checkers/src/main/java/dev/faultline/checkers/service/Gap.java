@@ -157,9 +157,26 @@ public final class Gap {
         .reduce(1, (a, b) -> a * b);
   }
 
+  boolean overlaps(Gap other) {
+    return hasFailedSince(other.startNanos) && other.hasFailedSince(startNanos);
+  }
+
+  /** Like {@link #toString}, but blames no node if {@code others} show that another failed too. */
+  String describeAmong(List<Gap> others) {
+    Set<String> traits = new LinkedHashSet<>(sharedTraits);
+    others.stream()
+        .filter(other -> other.subject.kind == subject.kind && overlaps(other))
+        .filter(other -> other.subject.scope == subject.scope && !subject.isArgument())
+        .forEach(other -> traits.retainAll(other.sharedTraits));
+    // A follow-up repeats a single request, so its key is no cause of the failures of a whole kind.
+    return subject.scope == Subject.Scope.KIND
+        ? subject.kind.name
+        : (subject.kind.name + " " + String.join(" ", traits)).strip();
+  }
+
   /** Names the traits that all its failures share, as in "write of k1 with value=5 through n1". */
   @Override
   public String toString() {
-    return (subject.kind.name + " " + String.join(" ", sharedTraits)).strip();
+    return describeAmong(List.of());
   }
 }

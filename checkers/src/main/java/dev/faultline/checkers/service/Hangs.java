@@ -242,7 +242,7 @@ public final class Hangs {
         Property.notShown(
             ServiceRule.propertyName(confirmed.getLast().kind()),
             Cause.UNAVAILABLE,
-            "requests to %s kept hanging with no fault active; %s got no answer within %s while later ones were served"
+            "requests to %s kept hanging with no fault active; %s got no answer within %s while later ones were served; if they are only slow, raise --timeout"
                 .formatted(
                     confirmed.stream()
                         .map(Attempt::node)

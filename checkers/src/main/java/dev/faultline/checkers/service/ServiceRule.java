@@ -72,7 +72,7 @@ public final class ServiceRule {
     return outages.stream()
         .filter(gap -> gap.series().size() > 1 || isSignificant(gap, outages))
         .findFirst()
-        .map(gap -> report(gap.series()));
+        .map(gap -> report(gap.series(), outages));
   }
 
   private static boolean isNemesis(History history, int index, String function) {
@@ -96,7 +96,7 @@ public final class ServiceRule {
     return lasting.stream()
         .filter(gap -> gap.retries >= MIN_RETRIES || isSignificant(gap, lasting))
         .findFirst()
-        .map(gap -> report(List.of(gap)))
+        .map(gap -> report(List.of(gap), lasting))
         .or(view.hangs()::judge);
   }
 
@@ -113,8 +113,7 @@ public final class ServiceRule {
           Gap.probabilityOf(
                   others.stream()
                       .filter(other -> other.subject.scope == Scope.NODE)
-                      .filter(other -> other.hasFailedSince(gap.startNanos))
-                      .filter(other -> gap.hasFailedSince(other.startNanos))
+                      .filter(gap::overlaps)
                       .toList())
               < SIGNIFICANCE;
       case KEY, VALUE ->
@@ -143,7 +142,7 @@ public final class ServiceRule {
   }
 
   /** Describes a series of gaps, of which the latest is the first. */
-  private static Property report(List<Gap> series) {
+  private static Property report(List<Gap> series, List<Gap> others) {
     Gap gap = series.getFirst();
     Attempt last = gap.lastFailure();
     long nanos =
@@ -156,7 +155,7 @@ public final class ServiceRule {
         "from %s, %s %s for %s%s with no fault active; the last of %s ended with %s"
             .formatted(
                 Times.instant(series.getLast().startNanos),
-                gap,
+                gap.describeAmong(others),
                 gap.subject.scope == Scope.KIND ? "failed in most attempts" : "kept failing",
                 Times.duration(nanos),
                 series.size() > 1 ? " in " + series.size() + " outages" : "",

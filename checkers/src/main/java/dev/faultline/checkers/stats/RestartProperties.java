@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Finds the checks that a restart or a rollback has preempted, from the facts of a history. */
 public final class RestartProperties {
@@ -49,10 +51,7 @@ public final class RestartProperties {
       String detail = "some keys could not be read before a restart, with no fault active";
       properties.add(Property.notShown("data before a restart", Cause.UNREADABLE, detail));
     }
-    Fact.read(value, PlanAbandoned.class)
-        .map(plan ->
-            "the remaining faults were skipped, because %s kept failing with no fault active"
-                .formatted(plan.failing))
+    abandonment(value)
         .map(detail -> Property.notShown("fault plan completes", Cause.PLAN, detail))
         .ifPresent(properties::add);
     Fact.read(value, RulesQueried.class)
@@ -71,6 +70,22 @@ public final class RestartProperties {
             Property.notShown("final commands succeed on the new version", Cause.COMMAND, detail))
         .ifPresent(properties::add);
     return properties;
+  }
+
+  /** Returns a sentence if the fault plan was abandoned during an outage. */
+  public static List<String> abandonments(History history) {
+    return IntStream.range(0, history.size())
+        .filter(event -> history.process(event) < 0)
+        .mapToObj(event -> abandonment(history.value(event)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> abandonment(Json fact) {
+    return Fact.read(fact, PlanAbandoned.class)
+        .map(plan ->
+            "the remaining faults were skipped, because %s kept failing with no fault active"
+                .formatted(plan.failing));
   }
 
   private static Set<String> unansweredRules(History history, long sinceNanos, int end) {

@@ -23,10 +23,10 @@ class ServiceRuleTest {
 
   /** What happens in the eight seconds from the tenth on, unless it says otherwise. */
   enum Story {
-    OUTAGE("order through n"),
+    OUTAGE("order kept failing"),
     OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
     ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
-    LASTING_RELAPSE_SOON_AFTER_A_FAULT("order through n"),
+    LASTING_RELAPSE_SOON_AFTER_A_FAULT("order kept failing"),
     ELECTION(null),
     OUTAGE_DURING_A_FAULT(null),
     SLOW_RECOVERY(null),
