@@ -114,7 +114,7 @@ final class LayoutSurvey {
               .toList();
       String line = lines.isEmpty() ? "" : lines.get(lines.size() / 2); // The first may be a title.
       int cells = line.split(Pattern.quote("" + TableRows.separatorOf(line)), -1).length;
-      String[] words = line.split("\\s+");
+      String[] words = line.split("\\s+", -1);
       return cells > 2
           ? IntStream.rangeClosed(1, Math.min(MAX_VALUES, cells))
               .mapToObj(i -> "c" + i)
