@@ -20,13 +20,13 @@ import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SignalFd;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;
-import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * Copies data between a program's memory and its emulated files, blocking as needed. The {@code
@@ -38,7 +38,7 @@ final class ReadWriteCalls {
   private static final int CHUNK_BYTES = 1 << 18;
 
   /** Shared by all reads, which is safe because only one thread runs at a time. */
-  private final ByteBuffer buffer = Structs.allocate(CHUNK_BYTES);
+  private final ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
   /** Returns whether O_NONBLOCK or MSG_DONTWAIT applies. */
   static boolean isNonBlocking(OpenDescriptor file, int flags) {
@@ -108,7 +108,7 @@ final class ReadWriteCalls {
     long transferred = OpenDescriptor.transferred(call);
     do {
       byte[] data = from.gather(call, transferred, CHUNK_BYTES);
-      int count = file.descriptor().write(Structs.of(data));
+      int count = file.descriptor().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
       if (count == -Errno.EAGAIN && !call.isTimedOut() && !isNonBlocking(file, flags)) {
         file.setTransferred(call, transferred);
         return file.await(call, POLLOUT, timeoutNanos(file, /* isSend= */ true));
