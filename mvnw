@@ -31,8 +31,8 @@
 
 # Faultline: use a suitable JDK, whichever `java` is first on the PATH.
 . "$(dirname "$0")/.mvn/jdk.sh"
-jdk_find mvnw 21 || exit 4
-MAVEN_OPTS="$(jdk_flags) ${MAVEN_OPTS:-}"
+jdk_find mvnw || exit 4
+MAVEN_OPTS="$jdk_flags ${MAVEN_OPTS:-}"
 export MAVEN_OPTS
 
 set -euf

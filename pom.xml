@@ -57,54 +57,54 @@
 
   <properties>
     <skipTests>false</skipTests>
-    <required.jdk>[21,25),[25.0.3,)</required.jdk>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
-    <commons-statistics.version>1.2</commons-statistics.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <commons-statistics.version>1.3</commons-statistics.version>
     <commons-text.version>1.15.0</commons-text.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
-    <fastcsv.version>4.2.0</fastcsv.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <h2.version>2.3.232</h2.version>
+    <grpc.version>1.86.0</grpc.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <hppc.version>0.10.0</hppc.version>
-    <jackson.version>3.2.4</jackson.version>
+    <hppc.version>0.13.0</hppc.version>
+    <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
-    <jna.version>5.18.1</jna.version>
+    <jna.version>5.19.1</jna.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <microraft.version>0.9</microraft.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentest4j.version>1.3.0</opentest4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <pitest.version>1.30.1</pitest.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <protobuf.version>3.25.8</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
-    <vertx.version>5.1.2</vertx.version>
-    <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <vertx.version>5.2.5</vertx.version>
+    <vertx-grpc.version>5.2.4</vertx-grpc.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
 
     <!-- Tests with processes, containers and sockets wait for conditions, and a busy machine can still hold them up for too
          long. One that fails is run once more, and the build names it as a flake. Modules without such tests, and the
@@ -120,8 +120,8 @@
     <!-- For modules whose tests mostly wait for sockets and processes. -->
     <waiting.forks>2</waiting.forks>
 
-    <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. Java 21 ignores the last. -->
-    <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. -->
+    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before C2 compilation pays off; disabling it halves their CPU time. Huge pages save more. -->
     <test.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.flags>
     <!-- The nightly profile sets this to the JaCoCo agent. -->
@@ -304,6 +304,11 @@
         <version>${vertx.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-common</artifactId>
         <version>${jetcd.version}</version>
@@ -459,12 +464,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{coverage.agent} ${jvm.flags} ${test.flags} -Xmx2g</argLine>
             <!-- As in the launcher: Testcontainers must not pull its helper images. -->
@@ -482,7 +487,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Failsafe no longer reads the skipTests property by default. -->
             <skipTests>${skipTests}</skipTests>
@@ -510,17 +515,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.10.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -530,7 +535,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -545,27 +550,27 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -583,12 +588,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.pitest</groupId>
@@ -653,11 +658,11 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>${required.jdk}</version>
-                      <message>Faultline needs JDK 21 or later, except 25.0.0 to 25.0.2. -Dnightly and -Prelease need 25.0.3 or later.</message>
+                      <version>[25.0.3,)</version>
+                      <message>Faultline needs JDK 25.0.3 or later. Earlier updates of 25 can corrupt memory (JDK-8377811).</message>
                     </requireJavaVersion>
                     <requireMavenVersion>
-                      <version>[3.9,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requirePluginVersions/>
                   </rules>
@@ -731,7 +736,6 @@
         <excludedGroups>scheduled</excludedGroups>
         <forkCount>2</forkCount>
         <waiting.forks>4</waiting.forks>
-        <required.jdk>[25.0.3,)</required.jdk>
       </properties>
       <build>
         <plugins>
@@ -811,9 +815,6 @@
     <!-- Adds Javadoc jars, and the archive that runs without a checkout (harness/pom.xml). -->
     <profile>
       <id>release</id>
-      <properties>
-        <required.jdk>[25.0.3,)</required.jdk>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -1,10 +1,11 @@
 # Sourced by ./mvnw, ./faultline and other scripts to find a suitable Java, regardless of which `java` is on the PATH.
 #
-#   jdk_find NAME MIN [java]   Exports JAVA_HOME. Keeps its value if that is a JDK of version MIN or later. Otherwise
-#                              picks the best JDK in the usual installation directories, or else the one on the PATH.
-#                              With `java`, a JRE is accepted too. NAME is the prefix of the error message.
-#                              Sets jdk_chosen to the version, as jdk_version prints it.
-#   jdk_flags                  Prints the flags common to all Faultline JVMs, if the JVM in JAVA_HOME supports them.
+#   jdk_find NAME [java]   Exports JAVA_HOME. Keeps its value if that is a JDK of version 25 or later. Otherwise picks
+#                          the best JDK in the usual installation directories, or else the one on the PATH. With `java`,
+#                          a JRE is accepted too. NAME is the prefix of the error message.
+#   $jdk_flags             The flags common to all Faultline JVMs.
+
+jdk_flags='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 
 # Maven stores its downloads in the home directory, but cron and systemd may leave HOME unset.
 if [ -z "${HOME:-}" ]; then
@@ -22,13 +23,8 @@ case $(locale charmap 2>/dev/null) in
     ;;
 esac
 
-# jdk_version DIRECTORY: prints the Java version as a number (25000003 for 25.0.3), or nothing if there is no Java.
-jdk_version() {
-  jdk_read_version "$1"
-  echo "$jdk_number"
-}
-
-# jdk_read_version DIRECTORY: sets jdk_number to that number. It starts no process, because every command waits for it.
+# jdk_read_version DIRECTORY: sets jdk_number to the Java version (25000003 for 25.0.3), or to nothing if there is no
+# Java. It starts no process, because every command waits for it.
 jdk_read_version() {
   jdk_number=
   [ -x "$1/bin/${jdk_program:-java}" ] && [ -r "$1/release" ] || return 0
@@ -56,30 +52,28 @@ jdk_consider() {
     2500000[0-2]) jdk_unfit=" (not 25.0.0 to 25.0.2, which corrupt memory: JDK-8377811)" ;; # The GC may move pinned objects.
     *)
       jdk_rank=$((jdk_here / 1000000 == 25 ? jdk_here + 1000000000 : jdk_here))
-      if [ "$jdk_here" -lt "$jdk_least" ]; then
+      if [ "$jdk_here" -lt 25000000 ]; then
         jdk_unfit=${jdk_unfit:-" ($1 is Java $((jdk_here / 1000000)))"}
       elif [ "$jdk_rank" -gt "$jdk_best_rank" ]; then
         jdk_best_rank=$jdk_rank
-        jdk_chosen=$jdk_here
         jdk_home=$1
       fi
       ;;
   esac
 }
 
-# jdk_install_command MIN [OS_RELEASE]: prints the command that installs a JDK of version MIN (21 or 25) on this system.
+# jdk_install_command [OS_RELEASE]: prints the command that installs JDK 25 on this system.
 jdk_install_command() (
   ID='' ID_LIKE='' VERSION_ID=''
-  [ ! -r "${2:-/etc/os-release}" ] || . "${2:-/etc/os-release}"
+  [ ! -r "${1:-/etc/os-release}" ] || . "${1:-/etc/os-release}"
   case " $ID:$VERSION_ID $ID $ID_LIKE $(uname -s) " in
     *" debian:1"[0-2]" "*) ;; # These releases package only Java 17 or older.
-    *" debian "* | *" ubuntu "*) echo "sudo apt-get install openjdk-$1-jdk-headless" && exit ;;
-    *" amzn "*) echo "sudo dnf install java-$1-amazon-corretto-devel" && exit ;;
-    " fedora:"*) echo "sudo dnf install java-25-openjdk-devel" && exit ;;
-    *" rhel "* | *" fedora "*) echo "sudo dnf install java-$1-openjdk-devel" && exit ;;
-    *" suse "*) echo "sudo zypper install java-$1-openjdk-devel" && exit ;;
-    *" arch "*) echo "sudo pacman -S jdk$1-openjdk" && exit ;;
-    *" alpine "*) echo "sudo apk add openjdk$1-jdk" && exit ;;
+    *" debian "* | *" ubuntu "*) echo "sudo apt-get install openjdk-25-jdk-headless" && exit ;;
+    *" amzn "*) echo "sudo dnf install java-25-amazon-corretto-devel" && exit ;;
+    *" rhel "* | *" fedora "*) echo "sudo dnf install java-25-openjdk-devel" && exit ;;
+    *" suse "*) echo "sudo zypper install java-25-openjdk-devel" && exit ;;
+    *" arch "*) echo "sudo pacman -S jdk25-openjdk" && exit ;;
+    *" alpine "*) echo "sudo apk add openjdk25-jdk" && exit ;;
     *" Darwin "*) echo "brew install --cask temurin@25" && exit ;;
   esac
   echo 'mkdir -p ~/.jdks && curl -fL' \
@@ -88,15 +82,14 @@ jdk_install_command() (
 )
 
 jdk_find() {
-  jdk_least=$(($2 * 1000000))
-  jdk_program=${3:-javac}
+  jdk_program=${2:-javac}
   jdk_best_rank=0
   jdk_home=
   jdk_unfit=
   jdk_consider "${JAVA_HOME:-}"
   jdk_objection=${jdk_unfit:-" (${JAVA_HOME:-} lacks bin/$jdk_program or the file 'release')"}
   if [ -z "$jdk_home" ]; then
-    for jdk_dir in "${JAVA_HOME_25_X64:-}" "${JAVA_HOME_25_ARM64:-}" "${JAVA_HOME_21_X64:-}" "${JAVA_HOME_21_ARM64:-}" \
+    for jdk_dir in "${JAVA_HOME_25_X64:-}" "${JAVA_HOME_25_ARM64:-}" \
       /usr/lib/jvm/* /opt/java/* /opt/jdk* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
       /Library/Java/JavaVirtualMachines/*/Contents/Home "$HOME"/Library/Java/JavaVirtualMachines/*/Contents/Home \
       /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
@@ -109,12 +102,12 @@ jdk_find() {
   if [ -z "$jdk_home" ]; then
     jdk_kind=JDK
     [ "$jdk_program" = javac ] || jdk_kind=Java
-    echo "$1: found no $jdk_kind $2 or later$jdk_unfit." >&2
-    printf 'Set JAVA_HOME to one, or install one:\n  %s\n' "$(jdk_install_command "$2")" >&2
+    echo "$1: found no $jdk_kind 25 or later$jdk_unfit." >&2
+    printf 'Set JAVA_HOME to one, or install one:\n  %s\n' "$(jdk_install_command)" >&2
     return 1
   fi
   if [ "${JAVA_HOME:-$jdk_home}" != "$jdk_home" ]; then
-    echo "$1: ignoring JAVA_HOME, which must be Java $2 or later$jdk_objection; using $jdk_home" >&2
+    echo "$1: ignoring JAVA_HOME, which must be Java 25 or later$jdk_objection; using $jdk_home" >&2
   fi
   JAVA_HOME=$jdk_home
   export JAVA_HOME
@@ -142,9 +135,4 @@ jdk_read_memory() {
       fi
     done
   done <"${1:-}/proc/self/cgroup"
-}
-
-jdk_flags() {
-  printf %s --enable-native-access=ALL-UNNAMED
-  if [ "$(jdk_version "$JAVA_HOME")" -ge 23000000 ]; then printf ' %s' --sun-misc-unsafe-memory-access=allow; fi
 }

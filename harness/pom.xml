@@ -261,7 +261,7 @@
               <skip>${aot.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <environmentVariables>
-                <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions -XX:AOTCacheOutput=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+                <FAULTLINE_NODE_FLAGS>-XX:AOTCacheOutput=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
               </environmentVariables>
               <workingDirectory>${project.build.directory}</workingDirectory>
               <outputFile>${project.build.directory}/first-run.log</outputFile>
@@ -275,7 +275,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions --class-path=${project.build.directory}/dist/lib/* -Xlog:disable -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+            <FAULTLINE_NODE_FLAGS>--class-path=${project.build.directory}/dist/lib/* -Xlog:disable -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
             <!-- The forks already use all cores, so further workers would only repeat the JIT warm-up. -->
             <FAULTLINE_WORKERS>1</FAULTLINE_WORKERS>
           </environmentVariables>
@@ -341,7 +341,7 @@
       </build>
     </profile>
 
-    <!-- target/faultline-VERSION.tar.gz and .zip run on any machine with Java 21 or later. -->
+    <!-- target/faultline-VERSION.tar.gz and .zip run on any machine with Java 25 or later. -->
     <profile>
       <id>release</id>
       <build>

@@ -33,19 +33,6 @@ jobs:
             results/runs
             **/target/*-reports
 
-  jdk-21:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "21"
-          cache: maven
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq etcd-server etcd-client
-      - run: ./mvnw verify
-
   findings:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04

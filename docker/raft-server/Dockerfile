@@ -1,7 +1,6 @@
 # A node of the bundled server. Build the jars first with `./mvnw package -pl docker/raft-server -am`, or use
 # docker/build-images, which builds both the jars and the image.
-# The base can be any image with Java 21 or later on the PATH; before Java 25, the AOT flags are ignored. No shell is
-# needed at build time or at run time.
+# The base can be any image with Java 25 or later on the PATH. No shell is needed at build time or at run time.
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 LABEL dev.faultline.image=raft
@@ -12,7 +11,7 @@ COPY target/image/lib/ /opt/faultline/lib/
 # data goes to /dev/shm, which is not saved in the image.
 RUN ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.2", \
      "-XX:Tier0InvokeNotifyFreqLog=4", "-Xms32m", "-XX:NewSize=24m", "-Xmx160m", \
-     "-XX:+IgnoreUnrecognizedVMOptions", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
+     "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
      "-XX:-UsePerfData", "-XX:AOTCacheOutput=/opt/faultline/node.aot", "-cp", "/opt/faultline/lib/*", \
      "dev.faultline.raft.server.Main", "--data-dir", "/dev/shm/training", "--listen-metrics", "127.0.0.1:2381", "--exit-with-stdin"]
 
@@ -21,7 +20,7 @@ EXPOSE 2379 2380 2381
 # The same JVM flags as for nodes outside containers (see BundledServer). Set JDK_JAVA_OPTIONS to add more.
 ENTRYPOINT ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.2", \
      "-XX:Tier0InvokeNotifyFreqLog=4", "-Xms32m", "-XX:NewSize=24m", "-Xmx160m", \
-     "-XX:+IgnoreUnrecognizedVMOptions", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
+     "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
      "-XX:AOTCache=/opt/faultline/node.aot", "-cp", "/opt/faultline/lib/*", \
      "dev.faultline.raft.server.Main"]
 CMD ["--help"]

@@ -151,7 +151,6 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <release>25</release>
               <compileSourceRoots>
                 <root>${project.basedir}/../..</root>
               </compileSourceRoots>
@@ -171,10 +170,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Disable the checks for restricted methods and unnamed variables, which are newer than Java 21, the
-                     oldest supported version. -->
-                <arg>-Xlint:-restricted,-path</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/unchecked/.* -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+                <arg>-Xlint:-path</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/unchecked/.* -Xep:AvoidCommonTypeNames:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -10,8 +10,8 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-    <jvm.flags>--enable-native-access=ALL-UNNAMED</jvm.flags>
+    <maven.compiler.release>25</maven.compiler.release>
+    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <faultline.version>0.1.0-SNAPSHOT</faultline.version>
     <junit.version>6.1.3</junit.version>
@@ -48,12 +48,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${jvm.flags}</argLine>
           <environmentVariables>
@@ -68,18 +68,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Suppress warnings about native access and sun.misc.Unsafe in Netty and protobuf. JVMs before 23 do not accept
-         the Unsafe flag. -->
-    <profile>
-      <id>later-java</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -61,17 +61,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- This simulator patches Java 25, so an older JDK cannot run its tests. -->
-    <profile>
-      <id>before-java-25</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

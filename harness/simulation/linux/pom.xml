@@ -16,8 +16,6 @@
   <description>Deterministic simulation of unmodified Linux programs.</description>
 
   <properties>
-    <!-- For functions of the C library without native code of our own; only a JVM that can simulate loads it. -->
-    <maven.compiler.release>25</maven.compiler.release>
     <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
@@ -54,19 +52,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- An older JDK builds an empty jar. Faultline then reports that this simulator requires Java 25. -->
-    <profile>
-      <id>before-java-25</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <maven.main.skip>true</maven.main.skip>
-        <maven.resources.skip>true</maven.resources.skip>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -5,7 +5,7 @@ set -euo pipefail
 cp -r "$(dirname "$0")/." "$1"
 cd "$1"
 chmod +x commands/*
-"$2/bin/javac" --release 21 -d jar/BOOT-INF/classes Store.java
+"$2/bin/javac" --release 25 -d jar/BOOT-INF/classes Store.java
 (cd jar && "$2/bin/jar" -xf "$3" org META-INF/services)
 echo 'Start-Class: Store' >manifest
 "$2/bin/jar" -c -f store.jar -m manifest -e org.springframework.boot.loader.launch.JarLauncher -C jar .

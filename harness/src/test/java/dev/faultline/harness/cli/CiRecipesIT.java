@@ -151,7 +151,6 @@ class CiRecipesIT {
 
   /** Builds a store with a data file whose name GitHub rejects. */
   private void buildTheStore(String flags) throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),

@@ -1,7 +1,6 @@
 package dev.faultline.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import java.io.IOException;
@@ -28,7 +27,6 @@ class CrashPointsIT {
 
   @BeforeAll
   static void compile() throws IOException, InterruptedException {
-    assumeTrue(Runtime.version().feature() >= 25, "the Linux simulator needs Java 25");
     install("c-log", store);
   }
 

@@ -44,7 +44,6 @@ class ExplainIT {
 
   @BeforeAll
   static void explain() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),

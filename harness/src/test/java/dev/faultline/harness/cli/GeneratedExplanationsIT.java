@@ -68,7 +68,6 @@ class GeneratedExplanationsIT {
 
   @BeforeEach
   void compile() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),

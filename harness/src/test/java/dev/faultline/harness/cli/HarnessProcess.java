@@ -28,7 +28,6 @@ final class HarnessProcess {
       List.of(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "--enable-native-access=ALL-UNNAMED",
-          "-XX:+IgnoreUnrecognizedVMOptions", // For Java 21.
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",

@@ -157,26 +157,29 @@ class LauncherTest {
 
   @Test
   void aJavaThatIsTooOldIsNamedWithWhatIsNeeded() throws Exception {
-    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
-    Path functions = installed.resolve(".mvn/jdk.sh");
-    Path script =
-        Files.writeString(
-            directory.resolve("find"), ". '" + functions + "'; jdk_find it 99 java || exit 4");
-    Ended ended = start(script, Map.of());
+    // Hide the Javas that this machine has installed.
+    String find =
+        """
+        . "$1"
+        jdk_read_version() { jdk_number=; [ "$1" != "$JAVA_HOME" ] || jdk_number=17000015; }
+        jdk_find it java || exit 4
+        """;
+    Path script = Files.writeString(directory.resolve("find"), find);
+    Ended ended = start(script, Map.of(), installed + "/.mvn/jdk.sh");
     assertThat(ended.output())
-        .contains("it: found no Java 99 or later (" + jdk + " is Java 17)")
+        .contains("it: found no Java 25 or later (" + jdk + " is Java 17)")
         .contains("JAVA_HOME");
     assertThat(ended.code()).isEqualTo(4);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "ubuntu, debian, 24.04, apt-get install openjdk-21-jdk-headless",
-    "debian, '', 13, apt-get install openjdk-21-jdk-headless",
+    "ubuntu, debian, 24.04, apt-get install openjdk-25-jdk-headless",
+    "debian, '', 13, apt-get install openjdk-25-jdk-headless",
     "debian, '', 12, tar -xz -C ~/.jdks",
-    "rocky, rhel centos fedora, 9.4, dnf install java-21-openjdk-devel",
-    "amzn, fedora, 2023, dnf install java-21-amazon-corretto-devel",
-    "alpine, '', 3.22.0, apk add openjdk21-jdk"
+    "rocky, rhel centos fedora, 9.4, dnf install java-25-openjdk-devel",
+    "amzn, fedora, 2023, dnf install java-25-amazon-corretto-devel",
+    "alpine, '', 3.22.0, apk add openjdk25-jdk"
   })
   void theInstallCommandSuitsTheDistribution(String id, String like, String version, String command)
       throws Exception {
@@ -185,23 +188,10 @@ class LauncherTest {
             directory.resolve("os-release"),
             "ID=%s\nID_LIKE='%s'\nVERSION_ID=%s\n".formatted(id, like, version));
     Path script =
-        Files.writeString(directory.resolve("advise"), ". \"$1\"; jdk_install_command 21 \"$2\"");
+        Files.writeString(directory.resolve("advise"), ". \"$1\"; jdk_install_command \"$2\"");
     assertThat(start(script, Map.of(), installed + "/.mvn/jdk.sh", release.toString()).output())
         .contains(command)
         .hasLineCount(1);
-  }
-
-  @Test
-  @Tag("nightly")
-  void aCheckoutThatJava21BuiltIsRebuiltOnlyForJava25() throws Exception {
-    Files.writeString(installed.resolve("harness/target/dist/lib/faultline-linux-1.jar"), "");
-    script(installed.resolve("mvnw"), "#!/bin/sh\n");
-    assertThat(start(launcher, Map.of()).output()).contains("built in");
-
-    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"21.0.13\"\n");
-    assertThat(start(launcher, Map.of(), "list").output())
-        .doesNotContain("built in")
-        .endsWith("<list>\n");
   }
 
   @Test
@@ -287,7 +277,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"25.0.2, JDK-8377811", "17.0.15, is Java 17"})
+  @CsvSource({"25.0.2, JDK-8377811", "21.0.13, is Java 21"})
   void anUnsuitableJavaHomeIsReported(String version, String reason) throws Exception {
     Path supported = installJdk("25.0.99");
     assertThat(findJdk(installJdk(version).toString()))
@@ -356,7 +346,7 @@ class LauncherTest {
   private String findJdk(String javaHome) throws IOException, InterruptedException {
     Path script =
         Files.writeString(
-            directory.resolve("find"), "set -eu; . \"$1\"; jdk_find it 21; echo \"$JAVA_HOME\"");
+            directory.resolve("find"), "set -eu; . \"$1\"; jdk_find it; echo \"$JAVA_HOME\"");
     return start(
             script,
             Map.of("HOME", directory.toString(), "JAVA_HOME", javaHome),

@@ -25,7 +25,6 @@ record LoopingStore(
 
   /** Builds both programs in {@code directory}, or skips the test if they cannot be simulated. */
   static void build(Path directory) throws IOException, InterruptedException {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.arch").equals("amd64")
             && Files.isExecutable(Path.of("/usr/bin/cc")));

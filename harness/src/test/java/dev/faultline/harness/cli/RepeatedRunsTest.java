@@ -47,7 +47,6 @@ class RepeatedRunsTest {
     Process other =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UnlockExperimentalVMOptions",
                 OTHER_HASH_CODES,
                 "-XX:+UseSerialGC",

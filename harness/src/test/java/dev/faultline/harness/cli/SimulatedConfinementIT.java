@@ -21,7 +21,6 @@ class SimulatedConfinementIT {
 
   @Test
   void nodesReadTheirSystemDirectoryButWriteOnlyToTheirOwn() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),

@@ -26,7 +26,6 @@ class SimulatedLinuxIT {
 
   @BeforeAll
   static void simulate() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.arch").equals("amd64")
             && Files.isExecutable(Path.of("/usr/bin/cc")));

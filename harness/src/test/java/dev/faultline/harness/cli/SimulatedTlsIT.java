@@ -19,7 +19,6 @@ class SimulatedTlsIT {
 
   @Test
   void oneSeedGivesOneHistory() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.arch").equals("amd64")
             && Files.isExecutable(Path.of("/usr/bin/etcd")));

@@ -42,7 +42,6 @@ class VariedRunsIT {
 
   @BeforeEach
   void copyTheServer() throws IOException {
-    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
     assumeTrue(
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),

@@ -53,9 +53,7 @@ class WorkersIT {
 
   @Test
   void aKilledHuntThatSimulatesInItsOwnJvmLeavesNoFiles() throws Exception {
-    assumeTrue(
-        Runtime.version().feature() >= 25 && Files.exists(Path.of("/usr/bin/etcd")),
-        "needs etcd and Java 25");
+    assumeTrue(Files.exists(Path.of("/usr/bin/etcd")), "needs etcd");
     Process hunt = startEndlessHunt("etcd");
     try {
       Path data =

@@ -1,6 +1,5 @@
 package dev.faultline.harness;
 
-import com.google.common.io.ByteStreams;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,10 +58,7 @@ public final class TextFile {
     }
     ByteBuffer bytes;
     try (InputStream in = Files.newInputStream(file)) {
-      // On Java 21, readNBytes seeks, which fails for a pipe.
-      bytes =
-          ByteBuffer.wrap(
-              ByteStreams.toByteArray(ByteStreams.limit(in, (long) maxMegabytes << 20)));
+      bytes = ByteBuffer.wrap(in.readNBytes(maxMegabytes << 20));
       if (in.read() >= 0) {
         throw new UnreadableException(
             "%s exceeds the limit of %d MB; check that it is the right file"

@@ -33,7 +33,10 @@ final class WatchRecorder implements WatchClient, StreamObserver<WatchResponse> 
     if (response.getEventsCount() == 0) {
       watch.add(SideBySideIT.text(response));
     }
-    response.getEventsList().forEach(event -> watch.add(TextFormat.shortDebugString(event)));
+    response
+        .getEventsList()
+        .forEach(event ->
+            watch.add(TextFormat.printer().emittingSingleLine(true).printToString(event).strip()));
   }
 
   @Override

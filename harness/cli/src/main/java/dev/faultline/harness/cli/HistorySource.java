@@ -1,6 +1,5 @@
 package dev.faultline.harness.cli;
 
-import com.google.common.io.ByteStreams;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
@@ -79,7 +78,7 @@ record HistorySource(Path name, Path file, List<Path> clientFiles) implements Au
       copy.toFile().deleteOnExit();
       try (OutputStream out =
           Files.newOutputStream(copy)) { // Keeps the file's owner-only permissions.
-        ByteStreams.copy(content, out); // On Java 21, transferTo seeks, which fails for a pipe.
+        content.transferTo(out);
       } catch (IOException e) {
         Files.deleteIfExists(copy);
         throw e;

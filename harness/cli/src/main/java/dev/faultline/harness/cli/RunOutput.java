@@ -5,6 +5,7 @@ import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -56,9 +57,9 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
   }
 
   /** Returns whether the JVM is attached to an interactive terminal other than a dumb one. */
-  @SuppressWarnings("SystemConsoleNull") // The launcher makes JDK 22 to 24 return null too.
   static boolean isTerminal() {
-    return System.console() != null && !"dumb".equals(System.getenv("TERM"));
+    Console console = System.console();
+    return console != null && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));
   }
 
   /** Prints the scenario with its seed, so that even a run that gets killed can be reproduced. */

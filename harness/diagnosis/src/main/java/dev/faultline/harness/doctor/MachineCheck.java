@@ -22,8 +22,6 @@ import java.util.Locale;
 /** Checks this machine for Faultline's requirements. */
 public final class MachineCheck {
 
-  private static final int MIN_JAVA = 21;
-
   /**
    * The Java version required to simulate unmodified servers. Earlier releases of Java 25 can
    * corrupt memory.
@@ -74,12 +72,6 @@ public final class MachineCheck {
   }
 
   static RequirementStatus checkJava(Runtime.Version version) {
-    if (version.feature() < MIN_JAVA) {
-      return new RequirementStatus(
-          Level.MISSING,
-          "Java " + version + " is older than " + MIN_JAVA,
-          NodePrograms.JAVA_REMEDY);
-    }
     if (version.feature() != RECOMMENDED_JAVA.feature()) {
       return new RequirementStatus(
           Level.OPTIONAL,

@@ -9,14 +9,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MachineCheckTest {
 
-  /**
-   * What is released runs on Java 21 and later; only unmodified servers, simulated, want Java 25.
-   */
+  /** Later versions run everything except the simulator of unmodified Java servers. */
   @ParameterizedTest
   @CsvSource({
-    "17.0.15+6, MISSING",
-    "21, OPTIONAL",
-    "21.0.13+9-LTS, OPTIONAL",
     "25.0.1+8, MISSING",
     "25.0.3+9-LTS, OK",
     "25.0.4, OK",

@@ -232,7 +232,6 @@ final class Commands {
           List.of(
               Path.of(System.getProperty("java.home"), "bin", "java").toString(),
               "--enable-native-access=ALL-UNNAMED",
-              "-XX:+IgnoreUnrecognizedVMOptions",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
               "-XX:+UseTransparentHugePages",

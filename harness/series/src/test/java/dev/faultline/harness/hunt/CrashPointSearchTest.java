@@ -1,7 +1,6 @@
 package dev.faultline.harness.hunt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.Verdict;
@@ -278,7 +277,6 @@ class CrashPointSearchTest {
 
   @Test
   void aSurveyOfTheBundledServerWritesDataAndTakesSnapshots() {
-    assumeTrue(Runtime.version().feature() >= 25, "the Java simulator needs Java 25");
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.NONE.with(ClusterSettings.SYSTEM, "raft-server"));
     for (int seed = 0; seed < 20; seed++) {

@@ -74,7 +74,10 @@ public final class MessageDecoders {
 
   private static String formatProtobufByFieldNumber(byte[] message) {
     try {
-      return TextFormat.printer().shortDebugString(UnknownFieldSet.parseFrom(message));
+      return TextFormat.printer()
+          .emittingSingleLine(true)
+          .printToString(UnknownFieldSet.parseFrom(message))
+          .strip();
     } catch (InvalidProtocolBufferException unused) {
       return ByteText.of(message); // It may be compressed.
     }

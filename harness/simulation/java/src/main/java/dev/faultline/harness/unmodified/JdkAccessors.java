@@ -67,10 +67,6 @@ final class JdkAccessors {
           fieldType java.lang.invoke.MemberName.getFieldType()
           openPackage java.lang.Module.implAddOpensToAllUnnamed(String)
           desiredAssertionStatus java.lang.ClassLoader.desiredAssertionStatus(String)
-          # Java 21, for which this is compiled, has these only as a preview.
-          insertCoordinates java.lang.invoke.MethodHandles.insertCoordinates(VarHandle,int,Object[])
-          collectCoordinates java.lang.invoke.MethodHandles.collectCoordinates(VarHandle,int,MethodHandle)
-          filterValue java.lang.invoke.MethodHandles.filterValue(VarHandle,MethodHandle,MethodHandle)
           fd java.io.FileDescriptor.fd
           setFd java.io.FileDescriptor.fd
           copy jdk.internal.misc.Unsafe.copyMemory(Object,long,Object,long,long)

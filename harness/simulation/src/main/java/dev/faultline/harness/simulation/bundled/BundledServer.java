@@ -85,14 +85,8 @@ abstract class BundledServer extends EtcdServer {
           "-Xmx160m",
           "--enable-native-access=ALL-UNNAMED");
 
-  /**
-   * Suppresses the warnings of Java 23 and later about Netty's and protobuf's use of Unsafe.
-   * Earlier versions reject the flag.
-   */
-  private static final List<String> UNSAFE_FLAGS =
-      Runtime.version().feature() >= 23
-          ? List.of("--sun-misc-unsafe-memory-access=allow")
-          : List.of();
+  /** Suppresses the warnings about Netty's and protobuf's use of Unsafe. */
+  private static final List<String> UNSAFE_FLAGS = List.of("--sun-misc-unsafe-memory-access=allow");
 
   /** The name of the container image recipe, which all protocols share. */
   private static final String RECIPE = "raft";

@@ -15,9 +15,6 @@ import java.util.ServiceLoader;
  */
 public interface NodePrograms {
 
-  /** The Java release for which the implementation is compiled. */
-  int MIN_JAVA_VERSION = 25;
-
   /**
    * A variable of a launch that lists directories to search after {@code PATH}. The program sees
    * one more entry in {@code PATH} instead, whatever their number and names.
@@ -28,14 +25,8 @@ public interface NodePrograms {
   String JAVA_REMEDY =
       "Install JDK 25.0.3 or a later update (https://adoptium.net/temurin/releases/?version=25), and set JAVA_HOME to it.";
 
-  /**
-   * Returns the implementation on the class path, or empty if there is none or this JDK is too old
-   * for simulation.
-   */
+  /** Returns the implementation on the class path, if there is one. */
   static Optional<NodePrograms> find() {
-    if (Runtime.version().feature() < MIN_JAVA_VERSION) {
-      return Optional.empty();
-    }
     return ServiceLoader.load(NodePrograms.class, NodePrograms.class.getClassLoader()).findFirst();
   }
 
@@ -45,16 +36,11 @@ public interface NodePrograms {
    * @throws EnvironmentException if there is none
    */
   static NodePrograms require() throws EnvironmentException {
-    int java = Runtime.version().feature();
-    if (java < MIN_JAVA_VERSION) {
-      throw new EnvironmentException(
-          "simulating Linux programs requires Java 25, but this is Java " + java, JAVA_REMEDY);
-    }
     return find()
         .orElseThrow(() ->
             new EnvironmentException(
                 "the Linux simulator is not on the class path",
-                "Add faultline-linux, built with JDK 25, or use the 'faultline' command."));
+                "Add faultline-linux, or use the 'faultline' command."));
   }
 
   /**

@@ -26,11 +26,11 @@ final class ApiMessageText {
   /** Formats a message. If its type is unknown, the fields are shown by number. */
   static String of(@Nullable Descriptor type, byte[] message) {
     try {
-      TextFormat.Printer printer = TextFormat.printer();
+      TextFormat.Printer printer = TextFormat.printer().emittingSingleLine(true);
       String text =
           type == null
-              ? printer.shortDebugString(UnknownFieldSet.parseFrom(message))
-              : printer.shortDebugString(DynamicMessage.parseFrom(type, message));
+              ? printer.printToString(UnknownFieldSet.parseFrom(message)).strip()
+              : printer.printToString(DynamicMessage.parseFrom(type, message)).strip();
       return IDENTIFIERS.matcher(text).replaceAll("");
     } catch (InvalidProtocolBufferException unused) {
       return ByteText.of(message); // It may be compressed.

@@ -825,6 +825,7 @@ public final class Hooks {
    * Replaces System.load, which fails in a simulation because native code has its own threads,
    * sockets and clocks. Most systems can run without it.
    */
+  @SuppressWarnings("restricted") // The server makes this call.
   public static void load(String file) {
     if (runtimeIfSimulated() != null) {
       throw new UnsatisfiedLinkError(file + ": there is no native code in a simulation");
@@ -833,6 +834,7 @@ public final class Hooks {
   }
 
   /** Replaces System.loadLibrary. See {@link #load}. */
+  @SuppressWarnings("restricted") // The server makes this call.
   public static void loadLibrary(String name) {
     if (runtimeIfSimulated() != null) {
       throw new UnsatisfiedLinkError(name + ": there is no native code in a simulation");

@@ -2,8 +2,6 @@ package dev.faultline.harness.unmodified.hooks;
 
 import java.io.FileDescriptor;
 import java.io.IOException;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.security.ProtectionDomain;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -63,14 +61,6 @@ public final class Jdk {
 
   /** Returns whether {@code loader} enables assertions for the named class. */
   public static native boolean desiredAssertionStatus(ClassLoader loader, String name);
-
-  public static native VarHandle insertCoordinates(VarHandle variable, int index, Object[] values);
-
-  public static native VarHandle collectCoordinates(
-      VarHandle variable, int index, MethodHandle filter);
-
-  public static native VarHandle filterValue(
-      VarHandle variable, MethodHandle set, MethodHandle get);
 
   public static native void setState(Thread virtual, int state);
 

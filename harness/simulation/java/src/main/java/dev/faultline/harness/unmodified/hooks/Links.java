@@ -158,13 +158,15 @@ public final class Links {
     }
     VarHandle element = MethodHandles.arrayElementVarHandle(slots.getClass());
     VarHandle handle =
-        Jdk.collectCoordinates(
-            Jdk.insertCoordinates(element, 0, new Object[] {slots}), 0, processSlotGetter(field));
+        MethodHandles.collectCoordinates(
+            MethodHandles.insertCoordinates(element, 0, new Object[] {slots}),
+            0,
+            processSlotGetter(field));
     Class<?> type = Jdk.fieldType(field);
     MethodHandle identity = MethodHandles.identity(Object.class);
     return type.isPrimitive()
         ? handle
-        : Jdk.filterValue(
+        : MethodHandles.filterValue(
             handle,
             identity.asType(MethodType.methodType(Object.class, type)),
             identity.asType(MethodType.methodType(type, Object.class)));
