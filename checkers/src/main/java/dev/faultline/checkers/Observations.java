@@ -231,8 +231,7 @@ public final class Observations implements HistoryReader.EventVisitor {
       pendingOperations--;
     }
     if (role == Role.ENQUEUE || role == Role.DEQUEUE || role == Role.DRAIN) {
-      trackQueue(
-          queues.computeIfAbsent(name, unused -> new Queue()), process, role, type, value, error);
+      trackQueue(queues.computeIfAbsent(name, _ -> new Queue()), process, role, type, value, error);
     }
     lastEventNanos = nanos;
   }
@@ -266,7 +265,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     if (isFinal && role != Role.WATCH) {
       List<Attempts> attempts = new ArrayList<>();
       for (String each : keysRead(key, value)) {
-        attempts.add(finalReads.computeIfAbsent(each, unused -> new Attempts()));
+        attempts.add(finalReads.computeIfAbsent(each, _ -> new Attempts()));
         attempts.getLast().count++;
       }
       pendingFinalReads.put(process, attempts);

@@ -42,7 +42,7 @@ final class UnexpectedAccounts {
       }
     } else if (type == EventType.OK && !members.isEmpty()) {
       boolean isFirst = banksRead.add(key);
-      members.forEach((account, unused) -> {
+      members.forEach((account, _) -> {
         if (expected.add(account) && !isFirst && firstUnexpectedAccount == null) {
           firstUnexpectedAccount = account;
         }

@@ -36,7 +36,7 @@ public sealed interface Verdict {
     return switch (this) {
       case Valid() -> "VALID";
       case Invalid() -> "INVALID";
-      case Unknown unused -> "UNKNOWN";
+      case Unknown _ -> "UNKNOWN";
     };
   }
 

@@ -66,7 +66,7 @@ public final class Sentences {
   /** Adds a sentence to those of this process and of others, in which test classes run too. */
   private static void add(String kind, String sentence) throws IOException {
     try (var lock = FileChannel.open(Path.of("target", "sentences.lock"), CREATE, WRITE);
-        var unused = lock.lock()) {
+        var _ = lock.lock()) {
       SortedMap<String, SortedSet<String>> all = read();
       if (all.computeIfAbsent(kind, unused2 -> new TreeSet<>()).add(sentence)) {
         StringBuilder text = new StringBuilder();
@@ -86,7 +86,7 @@ public final class Sentences {
       if (line.startsWith("  ")) {
         ofKind.add(line.substring(2));
       } else {
-        ofKind = all.computeIfAbsent(line, unused -> new TreeSet<>());
+        ofKind = all.computeIfAbsent(line, _ -> new TreeSet<>());
       }
     }
     return all;

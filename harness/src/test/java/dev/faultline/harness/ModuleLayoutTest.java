@@ -89,7 +89,7 @@ class ModuleLayoutTest {
       for (Path file : sourceFiles(sources)) {
         String text = Files.readString(file);
         for (String name : matches("(?m)^package (\\S+);", text)) {
-          List<String> imported = imports.computeIfAbsent(name, unused -> new ArrayList<>());
+          List<String> imported = imports.computeIfAbsent(name, _ -> new ArrayList<>());
           matches("\nimport (?:static )?([a-z0-9.]+)\\.[A-Z]", text).stream()
               .filter(other -> !other.equals(name))
               .forEach(imported::add);

@@ -156,7 +156,7 @@ public record Failpoint(
         + (call == 1 ? "" : "call " + call + " of ")
         + site
         + state
-            .filter(unused -> action == Action.POWER_LOSS)
+            .filter(_ -> action == Action.POWER_LOSS)
             .map(each -> " (leaving " + each.label() + ")")
             .orElse("");
   }

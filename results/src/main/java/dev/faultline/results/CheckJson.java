@@ -87,7 +87,7 @@ public final class CheckJson {
     return switch (verdict) {
       case Verdict.Valid() -> Json.of(true);
       case Verdict.Invalid() -> Json.of(false);
-      case Verdict.Unknown unused -> Json.of("unknown");
+      case Verdict.Unknown _ -> Json.of("unknown");
     };
   }
 

@@ -48,7 +48,7 @@ public enum ExitCode {
     return switch (verdict) {
       case Verdict.Valid() -> VALID;
       case Verdict.Invalid() -> INVALID;
-      case Verdict.Unknown unused -> UNKNOWN;
+      case Verdict.Unknown _ -> UNKNOWN;
     };
   }
 

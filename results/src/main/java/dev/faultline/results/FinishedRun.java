@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -90,7 +91,7 @@ public record FinishedRun(
               + Files.readString(story)
               + "~~~~~~\n"
           : "";
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return ""; // The finding is still reported without it.
     }
   }
@@ -206,7 +207,7 @@ public record FinishedRun(
               ? "Try another --seed; the same seed gives the same result."
               : "Run it again.");
     }
-    return advice;
+    return Collections.unmodifiableList(advice);
   }
 
   /** A failpoint that never fired has a stop event, but no fault window. */

@@ -22,7 +22,7 @@ public final class LockFile {
     @Nullable FileLock lock;
     try {
       lock = channel.tryLock();
-    } catch (OverlappingFileLockException unused) {
+    } catch (OverlappingFileLockException _) {
       lock = null; // Another thread of this JVM holds the lock.
     }
     if (lock == null) {

@@ -64,7 +64,7 @@ public record MaskedEvidence(RunDirectory run) {
 
   /** Masks the logs and the history; see {@link #finish(boolean, boolean)}. */
   public void finish() {
-    var unused = finish(false, false);
+    var _ = finish(false, false);
   }
 
   /**
@@ -82,7 +82,7 @@ public record MaskedEvidence(RunDirectory run) {
         isMasked &= maskAll(root, true, unmasked);
       }
       if (isMasked) {
-        var unused = unmaskedMarker().toFile().delete();
+        var _ = unmaskedMarker().toFile().delete();
       }
       if (hasData && SecretMask.OUTPUT.hasSecrets()) {
         maskAll(run.path().resolve("data"), !preservesData, unmasked);
@@ -105,7 +105,7 @@ public record MaskedEvidence(RunDirectory run) {
         }
       }
       return true;
-    } catch (IOException | UncheckedIOException unused) {
+    } catch (IOException | UncheckedIOException _) {
       unmasked.add(
           root); // A full disk, or a file of a container's user, must not hide the verdict.
       return false;

@@ -168,7 +168,7 @@ public final class OutputFile {
     requireReplaceable(); // The user may have created it in the meantime.
     if (kind != OutputKind.RUN_FILE && kind != OutputKind.TEMPLATE) {
       String old = Files.exists(target) ? describe(target, kind) + "\n" : "";
-      try (Draft record = new Draft(recordOf(target), (unused, unused2) -> {})) {
+      try (Draft record = new Draft(recordOf(target), (_, unused2) -> {})) {
         record.stream().write((old + describe(draft, kind) + "\n").getBytes(UTF_8));
         record.commit();
       }
@@ -188,7 +188,7 @@ public final class OutputFile {
   /** Atomically changes a text file of the user. {@code change} must keep the user's text. */
   public static void edit(Path path, UnaryOperator<String> change) throws IOException {
     String text = change.apply(Files.readString(path));
-    try (Draft draft = new Draft(path, (unused, unused2) -> {})) {
+    try (Draft draft = new Draft(path, (_, unused2) -> {})) {
       draft.stream().write(text.getBytes(UTF_8));
       draft.commit();
     }
@@ -219,7 +219,7 @@ public final class OutputFile {
               ? new GZIPInputStream(in).readNBytes(MAX_SIGNED_BYTES_OF_GZIP)
               : in.readNBytes(MAX_SIGNED_BYTES);
       return kind.signature.matcher(new String(head, ISO_8859_1)).find();
-    } catch (ZipException | EOFException unused) {
+    } catch (ZipException | EOFException _) {
       return false;
     }
   }
@@ -299,7 +299,7 @@ public final class OutputFile {
         beforeReplacing.accept(target, file);
         try {
           Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
-        } catch (FileSystemException unused) { // A file that is mounted into a container.
+        } catch (FileSystemException _) { // A file that is mounted into a container.
           try (OutputStream out = Files.newOutputStream(target)) {
             Files.copy(file, out);
           }

@@ -82,7 +82,7 @@ public record RunDirectory(Path path) {
       try {
         Files.createDirectory(candidate);
         return candidate;
-      } catch (FileAlreadyExistsException unused) {
+      } catch (FileAlreadyExistsException _) {
         // Another run has taken this name; try the next.
       }
     }
@@ -251,15 +251,15 @@ public record RunDirectory(Path path) {
     Files.deleteIfExists(temporary);
     try {
       Files.createSymbolicLink(temporary, directoryName);
-    } catch (UnsupportedOperationException | FileSystemException unused) {
+    } catch (UnsupportedOperationException | FileSystemException _) {
       Files.writeString(temporary, directoryName + "\n", StandardCharsets.UTF_8);
     }
     try {
       Files.move(
           temporary, pointer, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (AtomicMoveNotSupportedException unused) {
+    } catch (AtomicMoveNotSupportedException _) {
       Files.move(temporary, pointer, StandardCopyOption.REPLACE_EXISTING);
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       // It was deleted concurrently. The pointer is only a convenience, so the run continues.
     }
   }
@@ -288,7 +288,7 @@ public record RunDirectory(Path path) {
       return Files.isDirectory(file)
           ? Files.isDirectory(original)
           : Files.mismatch(file, original) < 0;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

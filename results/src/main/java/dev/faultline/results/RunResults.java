@@ -54,7 +54,7 @@ public record RunResults(
     }
 
     public static Check of(CheckResult result) {
-      var unused = FindingKinds.allIn(List.of(result)); // Records FormerNames before it is masked.
+      var _ = FindingKinds.allIn(List.of(result)); // Records FormerNames before it is masked.
       return new Check(
           result.checker(),
           result.verdict().word(),

@@ -76,7 +76,7 @@ class RunDirectoryTest {
     Callable<Path> create = () -> begin("register", STARTED).path();
     try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
       List<Future<Path>> created =
-          threads.invokeAll(IntStream.range(0, 40).mapToObj(unused -> create).toList());
+          threads.invokeAll(IntStream.range(0, 40).mapToObj(_ -> create).toList());
       Set<Path> paths = created.stream().map(Future::resultNow).collect(Collectors.toSet());
 
       assertThat(paths).hasSize(40).allMatch(Files::isDirectory);

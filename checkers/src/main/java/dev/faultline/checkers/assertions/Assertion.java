@@ -91,7 +91,7 @@ public record Assertion(
     Json root;
     try {
       root = ReportParser.parse(line);
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       return isAssertion(line)
           ? Optional.of(malformedReportNotice(node, "is not valid JSON", line))
           : Optional.empty();
@@ -106,7 +106,7 @@ public record Assertion(
     }
     Json guidance = member(root, GUIDANCE);
     return GuidanceValue.of(guidance)
-        .filter(unused -> wasEvaluated(guidance) && !message(guidance).isEmpty())
+        .filter(_ -> wasEvaluated(guidance) && !message(guidance).isEmpty())
         .map(guidanceValue ->
             new Assertion(
                 node,
@@ -129,7 +129,7 @@ public record Assertion(
           && member(ReportParser.parse(line), GUIDANCE) instanceof Json.Obj guidance
           && wasEvaluated(guidance)
           && GuidanceValue.of(guidance).isEmpty();
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       return false; // Several reports share the line.
     }
   }

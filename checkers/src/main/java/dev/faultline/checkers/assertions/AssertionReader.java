@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -186,7 +187,7 @@ public final class AssertionReader {
     }
     TailedFile tail =
         tails.computeIfAbsent(
-            Objects.requireNonNullElse(attributes.fileKey(), path), unused -> new TailedFile());
+            Objects.requireNonNullElse(attributes.fileKey(), path), _ -> new TailedFile());
     if (!isFinalRead && tail.hadLength(attributes.size())) {
       return;
     }
@@ -250,6 +251,6 @@ public final class AssertionReader {
         Assertion.parse(node, parts.get(i)).ifPresent(reports::add);
       }
     }
-    return reports;
+    return Collections.unmodifiableList(reports);
   }
 }

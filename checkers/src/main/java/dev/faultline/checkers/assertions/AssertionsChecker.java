@@ -120,7 +120,7 @@ public final class AssertionsChecker implements Checker {
     for (Report report : reports) {
       String message = report.assertion.message();
       if (report.assertion.outcome() == Outcome.FAILED) {
-        failures.computeIfAbsent(message, unused -> new ArrayList<>()).add(report);
+        failures.computeIfAbsent(message, _ -> new ArrayList<>()).add(report);
       } else if (report.assertion.outcome() == Outcome.REACHED) {
         reached.put(message, Json.of(true));
       } else {

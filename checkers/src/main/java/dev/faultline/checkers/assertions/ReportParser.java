@@ -42,7 +42,7 @@ final class ReportParser {
     if (details.depth <= MAX_DETAILS_DEPTH && details.end - start <= MAX_DETAILS_CHARS) {
       try {
         return JsonReader.parse(report);
-      } catch (SyntaxException unused) {
+      } catch (SyntaxException _) {
         // Try again with the details as text.
       }
     }

@@ -109,10 +109,10 @@ public final class CombinedVerdict {
    */
   public static Checker checker(Candidate candidate, boolean showsOrder) {
     return switch (candidate) {
-      case Candidate.Linearizable(String name, String unused) ->
+      case Candidate.Linearizable(String name, String _) ->
           new LinearizabilityChecker(Models.named(name).orElseThrow());
-      case Candidate.WithChecker(Checker checker, String unused) -> checker;
-      case Candidate.Transactional(Workload workload, String unused) ->
+      case Candidate.WithChecker(Checker checker, String _) -> checker;
+      case Candidate.Transactional(Workload workload, String _) ->
           switch (workload) {
             case APPEND ->
                 transactionChecker(workload, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);

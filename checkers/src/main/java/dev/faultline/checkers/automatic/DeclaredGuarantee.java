@@ -134,7 +134,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
     String declared = history.declaredModel().orElse("");
     if (!declared.isEmpty() && Workload.named(declared).isEmpty()) {
       return Models.named(declared)
-          .<Candidate>map(unused -> new Candidate.Linearizable(declared, "declared"))
+          .<Candidate>map(_ -> new Candidate.Linearizable(declared, "declared"))
           .or(() ->
               SpecialModels.named(declared)
                   .map(each -> new Candidate.WithChecker(each, "declared")))

@@ -226,7 +226,7 @@ final class RecordedHistories {
     Map<Long, Set<Integer>> completed = new HashMap<>();
     for (int event : violation.events()) {
       Set<Integer> processes =
-          completed.computeIfAbsent(history.timeNanos(event), unused -> new HashSet<>());
+          completed.computeIfAbsent(history.timeNanos(event), _ -> new HashSet<>());
       if (history.type(event) != EventType.INVOKE) {
         processes.add(history.process(event));
       } else if (processes.stream().anyMatch(process -> process != history.process(event))) {

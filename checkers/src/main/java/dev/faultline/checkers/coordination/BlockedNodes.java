@@ -12,6 +12,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +79,7 @@ final class BlockedNodes {
           && node != null
           && history.type(i) != EventType.INVOKE
           && history.process(i) >= 0) {
-        Attempts attempts =
-            resources.computeIfAbsent(findingFactory.key(i), unused -> new Attempts());
+        Attempts attempts = resources.computeIfAbsent(findingFactory.key(i), _ -> new Attempts());
         boolean acquires =
             history.f(i).equals(functions.acquire())
                 || history.f(i).equals(LockFunctions.TAKE_OVER);
@@ -92,7 +92,7 @@ final class BlockedNodes {
         if (uses || (acquires && history.type(i) != EventType.FAIL)) {
           attempts.refusals.clear();
         } else if (acquires && i > lastElection && wasRefusedOrWaitedInVain(history, i)) {
-          attempts.refusals.computeIfAbsent(node, unused -> new ArrayList<>()).add(i);
+          attempts.refusals.computeIfAbsent(node, _ -> new ArrayList<>()).add(i);
         }
       }
     }
@@ -127,7 +127,7 @@ final class BlockedNodes {
         }
       });
     });
-    return findings;
+    return Collections.unmodifiableList(findings);
   }
 
   private static boolean wasRefusedOrWaitedInVain(History history, int event) {

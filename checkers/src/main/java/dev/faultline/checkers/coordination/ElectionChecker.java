@@ -77,9 +77,7 @@ public final class ElectionChecker implements Checker {
     Map<String, NavigableMap<Integer, LockHold>> terms = new HashMap<>();
     holdReader.holdsByKey.forEach((key, all) ->
         all.forEach(hold ->
-            terms
-                .computeIfAbsent(key, unused -> new TreeMap<>())
-                .put(hold.acquireCompletion(), hold)));
+            terms.computeIfAbsent(key, _ -> new TreeMap<>()).put(hold.acquireCompletion(), hold)));
     List<Finding> findings = new ArrayList<>();
     for (int i = 0; i < history.size() && history.hasTimes(); i++) {
       if (history.type(i) == EventType.OK
@@ -128,7 +126,7 @@ public final class ElectionChecker implements Checker {
         if (history.type(i) == EventType.OK) {
           takenOver.add(findingFactory.key(i));
         } else if (error != null && error.code().equals(LockFunctions.GAVE_UP)) {
-          gaveUp.computeIfAbsent(findingFactory.key(i), unused -> new ArrayList<>()).add(i);
+          gaveUp.computeIfAbsent(findingFactory.key(i), _ -> new ArrayList<>()).add(i);
         }
       }
     }

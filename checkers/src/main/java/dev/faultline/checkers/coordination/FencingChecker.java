@@ -93,7 +93,7 @@ public final class FencingChecker implements Checker {
         issuedTokens++;
         checkDuplicateToken(event);
       } else if (f.equals(LockFunctions.READ)) {
-        boolean unused = recordToken(event, accessTokenCheck);
+        var _ = recordToken(event, accessTokenCheck);
       } else if (f.equals(LockFunctions.FENCED_LOCK.write())) {
         successfulWrites += recordToken(event, accessTokenCheck) ? 1 : 0;
         OperationError error = history.error(event);

@@ -144,7 +144,7 @@ final class LockHoldReader {
                 ? entitledUntil
                 : Math.max(entitledUntil, history.timeNanos(writeInvocations.getLast()));
         holdsByKey
-            .computeIfAbsent(findingFactory.key(acquireCompletion), unused -> new ArrayList<>())
+            .computeIfAbsent(findingFactory.key(acquireCompletion), _ -> new ArrayList<>())
             .add(
                 new LockHold(
                     process,

@@ -115,7 +115,7 @@ final class ProclamationChecker {
       Json.Obj meta = history.meta(event);
       if (meta != null && meta.members().get("revision") instanceof Json.Int(long revision)) {
         observedByKey
-            .computeIfAbsent(key, unused -> new ArrayList<>())
+            .computeIfAbsent(key, _ -> new ArrayList<>())
             .add(new Observation(revision, proclamation, event));
       }
     }
@@ -125,7 +125,7 @@ final class ProclamationChecker {
     boolean isInvocation = history.type(event) == EventType.INVOKE;
     Proclamation proclamation =
         Proclamation.of(history.value(isInvocation ? event : history.counterpart(event)));
-    Map<Proclamation, Integer> ofKey = proclaimed.computeIfAbsent(key, unused -> new HashMap<>());
+    Map<Proclamation, Integer> ofKey = proclaimed.computeIfAbsent(key, _ -> new HashMap<>());
     if (proclamation != null && isInvocation) {
       ofKey.put(proclamation, event);
     } else if (proclamation != null && history.type(event) == EventType.FAIL) {

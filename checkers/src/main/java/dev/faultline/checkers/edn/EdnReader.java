@@ -43,7 +43,7 @@ public final class EdnReader extends EdnScanner {
 
   /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
-    this(in, (unused, unused2) -> {});
+    this(in, (_, unused2) -> {});
   }
 
   /**
@@ -318,7 +318,7 @@ public final class EdnReader extends EdnScanner {
 
   private void skipValue(int nestingDepth) throws IOException {
     Map<String, SyntaxException> before = Map.copyOf(literalErrors);
-    Json unused = readValue(nestingDepth);
+    var _ = readValue(nestingDepth);
     literalErrors.keySet().retainAll(before.keySet());
   }
 

@@ -69,7 +69,7 @@ abstract class EdnScanner {
   }
 
   final void skip() throws IOException {
-    int unused = read();
+    var _ = read();
   }
 
   final SyntaxException error(String problem, String expected) {
@@ -194,7 +194,7 @@ abstract class EdnScanner {
       } else {
         String unknown = "\\" + Character.toString(escape);
         text.append(unknown);
-        Json unused =
+        var _ =
             invalidLiteral(
                 unknown, "an unknown escape in a string", "\\n, \\t, \\r, \\\", \\\\ or \\u");
       }

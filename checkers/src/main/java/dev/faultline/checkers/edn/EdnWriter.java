@@ -31,14 +31,14 @@ public final class EdnWriter {
         });
         out.append('}');
       }
-      case Json.Decimal unused -> {
+      case Json.Decimal _ -> {
         JsonWriter.append(out, value);
         out.append('M'); // Without the suffix, Clojure would read a double.
       }
-      case Json.Bool unused -> JsonWriter.append(out, value);
-      case Json.Int unused -> JsonWriter.append(out, value);
-      case Json.Real unused -> JsonWriter.append(out, value);
-      case Json.Text unused -> JsonWriter.append(out, value);
+      case Json.Bool _ -> JsonWriter.append(out, value);
+      case Json.Int _ -> JsonWriter.append(out, value);
+      case Json.Real _ -> JsonWriter.append(out, value);
+      case Json.Text _ -> JsonWriter.append(out, value);
     }
   }
 

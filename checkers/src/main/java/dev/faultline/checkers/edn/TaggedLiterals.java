@@ -32,7 +32,7 @@ final class TaggedLiterals {
     }
     try {
       return OffsetDateTime.parse(complete).toInstant().toString();
-    } catch (DateTimeParseException unused) {
+    } catch (DateTimeParseException _) {
       return instant;
     }
   }

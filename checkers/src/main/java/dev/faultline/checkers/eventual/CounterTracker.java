@@ -118,7 +118,7 @@ final class CounterTracker extends StateTracker {
   @Override
   void processEvent(int event) {
     String f = history.f(event);
-    Sums sums = counters.computeIfAbsent(findingFactory.key(event), unused -> new Sums());
+    Sums sums = counters.computeIfAbsent(findingFactory.key(event), _ -> new Sums());
     if (Synonyms.canonical(f).equals("add")) {
       if (history.type(event) == EventType.INVOKE) {
         recordAddition(event, Synonyms.argument(f, history.value(event)), sums);
@@ -181,7 +181,7 @@ final class CounterTracker extends StateTracker {
   private long value(int event) {
     return switch (history.value(event)) {
       case Json.Int(long value) -> value;
-      case Json.Null unused -> 0;
+      case Json.Null _ -> 0;
       default -> {
         unsupportedReason = "a read of a " + checker.name() + " must return an integer";
         yield 0;

@@ -69,7 +69,7 @@ final class SetTracker extends StateTracker {
       int completion = isInvocation ? history.counterpart(event) : event;
       ElementState state =
           states.computeIfAbsent(
-              new Element(key, history.value(invocation)), unused -> new ElementState(invocation));
+              new Element(key, history.value(invocation)), _ -> new ElementState(invocation));
       state.additions += isInvocation ? 1 : 0;
       state.allAdditionsFailed &= completion >= 0 && history.type(completion) == EventType.FAIL;
       if (history.type(event) == EventType.OK && state.confirmedEvent < 0) {
@@ -89,7 +89,7 @@ final class SetTracker extends StateTracker {
   private List<Json> elementsReadOrMarkUnsupported(int event) {
     return switch (history.value(event)) {
       case Json.Array(List<Json> values) -> values;
-      case Json.Null unused -> List.of();
+      case Json.Null _ -> List.of();
       default -> {
         unsupportedReason = "a read of " + checker.name() + " must return a list";
         yield List.of();

@@ -37,7 +37,7 @@ public record Availability(
     for (Availability one : all) {
       one.nanosToFirstOk()
           .ifPresent(nanos ->
-              byKind.computeIfAbsent(one.window().fault(), unused -> new ArrayList<>()).add(nanos));
+              byKind.computeIfAbsent(one.window().fault(), _ -> new ArrayList<>()).add(nanos));
     }
     Map<String, Long> medians = new LinkedHashMap<>();
     byKind.forEach(

@@ -27,7 +27,7 @@ public final class FaultDetailParser {
   static FaultAttributes infer(
       String kind, String detail, List<String> targets, FaultWindow.Effect effect) {
     Matcher parts = DETAIL.matcher(detail);
-    var unused = parts.matches(); // It matches any text.
+    var _ = parts.matches(); // It matches any text.
     String variant = parts.group("head").split(" ", 2)[0];
     boolean listsOnlyTargets =
         parts.group("head").equals((variant + " " + String.join(", ", targets)).strip());

@@ -51,8 +51,8 @@ public final class ClientHistories {
         Event event = history.event(i).at(HistoryBuilder.recordedTime(history, i) * unit);
         if (!event.isNemesis()) {
           int client = history.clientOf(event.process());
-          int process = processes.computeIfAbsent(event.process(), unused -> names.size());
-          names.computeIfAbsent(process, unused -> history.clientName(client) + " of " + file);
+          int process = processes.computeIfAbsent(event.process(), _ -> names.size());
+          names.computeIfAbsent(process, _ -> history.clientName(client) + " of " + file);
           event = event.withProcess(process);
         }
         events.add(new LocatedEvent(event, i + 1, 1));

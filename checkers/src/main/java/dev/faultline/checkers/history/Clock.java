@@ -79,9 +79,9 @@ final class Clock {
       if (NUMBER.matcher(text).matches()) {
         return scale(new BigDecimal(text), name);
       }
-    } catch (ArithmeticException unused) {
+    } catch (ArithmeticException _) {
       throw invalid(name, time, "that is too large for its unit");
-    } catch (DateTimeException unused) {
+    } catch (DateTimeException _) {
       throw invalid(name, time, "a date must look like 2026-03-04T05:06:07.100Z");
     }
     throw invalid(name, time, "a time must be a number such as 1000.25, or an ISO 8601 date");

@@ -97,7 +97,7 @@ final class EdnTypes {
     }
 
     private void addText(String text, char typeMarker) {
-      char first = typeMarkerByText.computeIfAbsent(text, unused -> typeMarker);
+      char first = typeMarkerByText.computeIfAbsent(text, _ -> typeMarker);
       if (first != typeMarker) {
         report(
             EdnReader.withTypeMarker(text, first)

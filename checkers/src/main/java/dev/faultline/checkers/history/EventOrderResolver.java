@@ -100,7 +100,7 @@ record EventOrderResolver(
       return hasSamePrecedence(indexesByTime) && !ordersClients(indexesByTime)
           ? null
           : new OtherOrder(inTimestampOrder(indexesByTime), describeRegression(regressionIndex));
-    } catch (HistoryFormatException unused) {
+    } catch (HistoryFormatException _) {
       return null;
     }
   }
@@ -136,7 +136,7 @@ record EventOrderResolver(
     try {
       builder =
           appendAll(Arrays.stream(indexes).mapToObj(events::get).toList(), new HistoryBuilder());
-    } catch (HistoryFormatException unused) {
+    } catch (HistoryFormatException _) {
       builder = appendAll(splitOverlappingCalls(indexes, names), new HistoryBuilder());
     }
     return builder.build(truncated, other, names, ambiguity);
@@ -146,7 +146,7 @@ record EventOrderResolver(
       throws HistoryFormatException {
     for (LocatedEvent located : ordered) {
       try {
-        int unused = builder.append(located.event());
+        var _ = builder.append(located.event());
       } catch (IllegalHistoryException e) {
         throw new HistoryFormatException(
             file, located.line(), located.column(), e.problem(), e.remedy());

@@ -194,8 +194,7 @@ public final class HistoryBuilder {
   private int kind(Event event) {
     int function = functions.intern(event.f());
     long key = (long) function << Integer.SIZE | nodes.intern(event.node());
-    LongIntHashMap ofType =
-        kindNumbers.computeIfAbsent(event.type(), unused -> new LongIntHashMap());
+    LongIntHashMap ofType = kindNumbers.computeIfAbsent(event.type(), _ -> new LongIntHashMap());
     int kind = ofType.getOrDefault(key, -1);
     if (kind < 0) {
       kind = kinds.size();

@@ -60,7 +60,7 @@ public final class HistoryExport {
       throws IOException {
     requireWritable(format);
     Optional<History> inClientOrder = EqualTimes.inClientOrder(history);
-    Optional<Doubt> doubt = history.doubt().or(() -> inClientOrder.map(unused -> EqualTimes.DOUBT));
+    Optional<Doubt> doubt = history.doubt().or(() -> inClientOrder.map(_ -> EqualTimes.DOUBT));
     write(inClientOrder.orElse(history), doubt, format, stream);
   }
 

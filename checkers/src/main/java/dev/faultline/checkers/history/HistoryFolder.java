@@ -115,7 +115,7 @@ public final class HistoryFolder {
         kafkaOutputs.add(file);
       } else if (NUMBERED_DATA_FILE.matcher(name).matches()) {
         byNamePattern
-            .computeIfAbsent(name.replaceAll("\\d+", "0"), unused -> new ArrayList<>())
+            .computeIfAbsent(name.replaceAll("\\d+", "0"), _ -> new ArrayList<>())
             .add(file);
       }
     }
@@ -153,7 +153,7 @@ public final class HistoryFolder {
   private static boolean hasEvents(Path file) {
     try (HistoryInput in = HistoryInput.open(file)) {
       return HistoryFormat.containsEvent(new String(in.readNBytes(SNIFF_BYTES), UTF_8));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

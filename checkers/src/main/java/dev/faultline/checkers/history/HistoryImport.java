@@ -160,7 +160,7 @@ public final class HistoryImport {
         order.isPresent()
             ? null
             : source
-                .read(/* requiresPlain= */ true, (unused, event, unused2) -> builder.append(event))
+                .read(/* requiresPlain= */ true, (_, event, unused2) -> builder.append(event))
                 .orElse(null);
     History history;
     if (summary != null
@@ -175,7 +175,7 @@ public final class HistoryImport {
           source
               .read(
                   /* requiresPlain= */ false,
-                  (unused, event, rows) ->
+                  (_, event, rows) ->
                       events.add(new LocatedEvent(event, rows.line(), rows.column())))
               .orElseThrow();
       history = resolve(source.file(), events, summary, order);

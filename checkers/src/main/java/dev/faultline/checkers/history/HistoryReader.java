@@ -27,11 +27,11 @@ public final class HistoryReader {
       HistoryBuilder builder = new HistoryBuilder();
       EventFile.Summary summary =
           EventFile.ofNative(file)
-              .read(/* requiresPlain= */ false, (unused, event, unused2) -> builder.append(event))
+              .read(/* requiresPlain= */ false, (_, event, unused2) -> builder.append(event))
               .orElseThrow();
       return builder.build(
           summary.isTruncated(), null, summary.processNames(), summary.ambiguity());
-    } catch (Clock.FractionException unused) {
+    } catch (Clock.FractionException _) {
       throw fractionalTimesError(file);
     } catch (OutOfMemoryError e) {
       // The partial history is now unreachable, so there is memory for the exception.
@@ -70,7 +70,7 @@ public final class HistoryReader {
    * @throws HistoryTooLargeException if even the pending operations do not fit in memory
    */
   public static void scan(Path file, EventVisitor visitor) throws IOException {
-    boolean unused = visit(file, false, visitor);
+    var _ = visit(file, false, visitor);
   }
 
   /**
@@ -98,7 +98,7 @@ public final class HistoryReader {
           EventFile.ofNative(file)
               .read(
                   requireOrdered,
-                  (index, event, unused) -> {
+                  (index, event, _) -> {
                     InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
                     // A completion need not repeat the key.
                     visitor.event(index, event, invoked == null ? event.key() : invoked.key());
@@ -117,7 +117,7 @@ public final class HistoryReader {
           && summary.ambiguity() == null
           && summary.ignored().isEmpty()
           && summary.scale().equals(TimeScale.NANOS);
-    } catch (Clock.FractionException unused) {
+    } catch (Clock.FractionException _) {
       if (requireOrdered) {
         return false;
       }

@@ -51,7 +51,7 @@ final class InvocationSynthesizer {
     for (LocatedEvent located : events) {
       if (!located.event().isNemesis()) {
         invocationsByProcess
-            .computeIfAbsent(located.event().process(), unused -> new ArrayDeque<>())
+            .computeIfAbsent(located.event().process(), _ -> new ArrayDeque<>())
             .add(synthesizeInvocation(located));
       }
     }

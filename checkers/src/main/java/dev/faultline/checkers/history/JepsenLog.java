@@ -228,7 +228,7 @@ final class JepsenLog extends Rows {
   private static boolean hasTrailingText(EdnReader edn) throws IOException {
     try {
       return edn.next() != null;
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       return true;
     }
   }
@@ -258,7 +258,7 @@ final class JepsenLog extends Rows {
     try {
       Json value = new EdnReader(new StringReader(text)).next();
       return value == null ? Json.of(text) : value;
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       return Json.of(text);
     }
   }

@@ -37,7 +37,7 @@ final class JsonKeys {
       if (hasStrings && hasOtherTypes) {
         report("only some keys are in quotes");
       }
-    } else if (isStringByName.computeIfAbsent(name, unused -> isString) != isString) {
+    } else if (isStringByName.computeIfAbsent(name, _ -> isString) != isString) {
       report("%s and \"%s\" may be one key or two".formatted(name, name));
     }
     return name;

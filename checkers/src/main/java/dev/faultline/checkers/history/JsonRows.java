@@ -62,7 +62,7 @@ final class JsonRows extends Rows {
     try (JsonRows again = new JsonRows(HistoryInput.open(in.file), path)) {
       again.enter();
       for (long row = 1; row < count; row++) {
-        var unused = again.json.nextObject();
+        var _ = again.json.nextObject();
       }
       again.json.locate(field, -1);
       return new Position(again.line(), again.column());

@@ -152,7 +152,7 @@ final class KafkaToolEvents {
   private void inferPolledMessages() throws HistoryFormatException {
     Map<String, NavigableMap<Long, Json>> logs = new LinkedHashMap<>();
     for (Sent each : sent) {
-      logs.computeIfAbsent(each.message().partitionOrTopic(), unused -> new TreeMap<>())
+      logs.computeIfAbsent(each.message().partitionOrTopic(), _ -> new TreeMap<>())
           .put(each.offset(), each.message().value());
     }
     for (Map.Entry<Integer, List<Json>> poll : summaries.entrySet()) {

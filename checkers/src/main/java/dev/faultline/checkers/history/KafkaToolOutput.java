@@ -136,7 +136,7 @@ final class KafkaToolOutput {
       case "partitions_assigned" -> events.polls.add(new KafkaToolEvents.Poll(toolIndex, null));
       case "record_data" ->
           currentPollByPartition
-              .computeIfAbsent(partition, unused -> new ArrayList<>())
+              .computeIfAbsent(partition, _ -> new ArrayList<>())
               .add(Json.array(member(event, "offset"), value));
       case "records_consumed" -> {
         List<Json> summary = elements(event, "partitions");

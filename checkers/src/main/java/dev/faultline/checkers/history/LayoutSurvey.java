@@ -61,7 +61,7 @@ final class LayoutSurvey {
       for (var row = all.next(); row != null && rowCount < MAX_ROWS; row = all.next()) {
         add(row);
       }
-    } catch (HistoryFormatException unused) {
+    } catch (HistoryFormatException _) {
       // The rows so far suffice. Checking with the mapping reports the error if it remains.
     }
     counts.forEach((path, count) -> {
@@ -103,7 +103,7 @@ final class LayoutSurvey {
         .find()) {
       return "rows: {pattern: '[^{]*(?<json>\\{.*\\})', skip: '[^{]*$'}\n";
     }
-    try (Rows unused = Rows.open(file, HistoryFormat.CSV, Mapping.NONE)) {
+    try (var _ = Rows.open(file, HistoryFormat.CSV, Mapping.NONE)) {
       return "";
     } catch (HistoryFormatException withoutHeader) {
       List<String> lines =
@@ -152,7 +152,7 @@ final class LayoutSurvey {
       if (seen.contains(value)
           && mayNameFunction.computeIfAbsent(path, FieldNames.FUNCTION::matches)) {
         fieldsByFunction
-            .computeIfAbsent(List.of(path, value), unused -> new LinkedHashSet<>())
+            .computeIfAbsent(List.of(path, value), _ -> new LinkedHashSet<>())
             .addAll(fields.keySet());
       }
     });
@@ -170,7 +170,7 @@ final class LayoutSurvey {
   }
 
   Set<Json> valuesOf(String path) {
-    return values.computeIfAbsent(path, unused -> new LinkedHashSet<>());
+    return values.computeIfAbsent(path, _ -> new LinkedHashSet<>());
   }
 
   /** Returns the fields of the rows in which the field {@code path} has {@code value}. */

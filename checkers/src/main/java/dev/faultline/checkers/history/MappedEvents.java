@@ -43,7 +43,7 @@ final class MappedEvents {
     Condition invoke = mapping.invoke();
     MappedRow row =
         invoke == null
-            ? new MappedRow(mapping, mapping.fields().extract(members, unused -> {}))
+            ? new MappedRow(mapping, mapping.fields().extract(members, _ -> {}))
             : MappedRow.of(mapping, members);
     if (row == null || mapping.skips(row.fields())) {
       return null;

@@ -201,8 +201,7 @@ public final class MappingProposal {
         parts =
             Optional.ofNullable(composite)
                     .or(() -> argument)
-                    .or(() ->
-                        Optional.of("?").filter(unused -> EventFactory.needsArgument(recorded)))
+                    .or(() -> Optional.of("?").filter(_ -> EventFactory.needsArgument(recorded)))
                     .map(each -> "argument: " + each + ", ")
                     .orElse("")
                 + "result: ?";

@@ -68,8 +68,7 @@ final class OperationColumns {
         || !Objects.equals(kind.node(), completion.node())) {
       kind =
           kinds.computeIfAbsent(
-              Arrays.asList(completion.f(), completion.type(), completion.node()),
-              unused -> completion);
+              Arrays.asList(completion.f(), completion.type(), completion.node()), _ -> completion);
       lastKindByFunction.put(completion.f(), kind);
     }
     return kind;

@@ -115,7 +115,7 @@ final class OperationTimeline {
       return history;
     }
     HistoryBuilder concurrent = new HistoryBuilder();
-    boolean unused = forEachEvent(/* keepsClientOrder= */ false, concurrent::append);
+    boolean _ = forEachEvent(/* keepsClientOrder= */ false, concurrent::append);
     OtherOrder inClientOrder =
         OtherOrder.ofClients(
             history, "record finer times, or choose with --ordered-by time or --ordered-by file");
@@ -170,7 +170,7 @@ final class OperationTimeline {
   private Map<Integer, List<Integer>> successors() {
     Map<Client, List<Integer>> indexesByClient = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      indexesByClient.computeIfAbsent(client(i), unused -> new ArrayList<>()).add(i);
+      indexesByClient.computeIfAbsent(client(i), _ -> new ArrayList<>()).add(i);
     }
     Map<Integer, List<Integer>> successors = new HashMap<>();
     for (List<Integer> indexes : indexesByClient.values()) {
@@ -184,7 +184,7 @@ final class OperationTimeline {
         lastByReturnTime.headMap(callTime(index)).clear();
         Integer last = lastByReturnTime.get(callTime(index));
         if (last != null) {
-          successors.computeIfAbsent(last, unused -> new ArrayList<>()).add(index);
+          successors.computeIfAbsent(last, _ -> new ArrayList<>()).add(index);
         }
         lastByReturnTime.put(returnTime(index), index);
       }
@@ -264,7 +264,7 @@ final class OperationTimeline {
       Integer idle = takeIdleProcess(index);
       int process = idle == null ? processes.allocateUnnamed() : idle;
       if (client(index).isNamed && (idle == null || !client(index).isNumber)) {
-        processNames.computeIfAbsent(process, unused -> "client " + client(index).name);
+        processNames.computeIfAbsent(process, _ -> "client " + client(index).name);
       }
       Event invocation = operations.invocation(order[index], process, callTime(index) - timeOrigin);
       sink.accept(invocation);

@@ -55,7 +55,7 @@ final class PatternRows extends Rows {
             "", "no pattern matches the whole line", "change rows.pattern, or add it to rows.skip");
       } catch (IllegalHistoryException e) {
         throw malformed(e);
-      } catch (StackOverflowError unused) {
+      } catch (StackOverflowError _) {
         throw new SyntaxException(line(), 1, "the line is too long for its pattern", "simplify it");
       }
     }

@@ -162,7 +162,7 @@ final class PlumeHistory {
       results[i] = hasResult ? microOperation(READ, key.name, operation.value()) : requests[i];
     }
     Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));
-    int unused = builder.append(invocation);
+    var _ = builder.append(invocation);
     int unused2 =
         builder.append(
             transaction.committed()

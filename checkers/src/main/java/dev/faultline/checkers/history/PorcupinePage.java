@@ -79,7 +79,7 @@ final class PorcupinePage {
           member(operation, "ClientId"), call, end, pair.invocation().value(), pair.completion());
     }
     List<Event> events = new ArrayList<>();
-    boolean unused = timeline.forEachEvent(/* keepsClientOrder= */ false, events::add);
+    boolean _ = timeline.forEachEvent(/* keepsClientOrder= */ false, events::add);
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < events.size(); i++) {
       HistoryLines.append(lines, i, events.get(i));
@@ -124,7 +124,7 @@ final class PorcupinePage {
     try {
       return Long.parseLong(
           recorded.isEmpty() ? JsonWriter.toString(member(operation, name)) : recorded);
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       throw new HistoryFormatException(
           file, "an operation has no integer " + name, "copy or generate the page again");
     }

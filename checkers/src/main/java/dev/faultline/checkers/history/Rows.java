@@ -51,7 +51,7 @@ abstract class Rows implements Closeable {
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
           in.file, e.line(), e.column(), e.problem(), e.remedyOr("correct the file"));
-    } catch (CharacterCodingException unused) {
+    } catch (CharacterCodingException _) {
       throw HistoryInput.notUtf8(in.file);
     }
   }

@@ -109,9 +109,9 @@ final class TableRows extends Rows {
     }
     try {
       for (int i = 0; i < header.line(); i++) {
-        String unused = text.readLine();
+        var _ = text.readLine();
       }
-    } catch (CharacterCodingException unused) {
+    } catch (CharacterCodingException _) {
       throw HistoryInput.notUtf8(in.file);
     }
     records = parser(header.separator(), header.isPadded()).build(new Cells(), text).iterator();

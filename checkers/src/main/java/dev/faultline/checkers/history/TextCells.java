@@ -45,13 +45,13 @@ final class TextCells {
     if (text.charAt(0) == '[' || text.charAt(0) == '{') {
       try {
         return JsonReader.parse(text);
-      } catch (SyntaxException unused) {
+      } catch (SyntaxException _) {
         return Json.of(text);
       }
     }
     String word = text.length() > MAX_WORD_LENGTH ? "" : text.toLowerCase(Locale.ROOT);
     if (word.equals("true") || word.equals("false")) {
-      String first = spellingByWord.computeIfAbsent(name + " " + word, unused -> text);
+      String first = spellingByWord.computeIfAbsent(name + " " + word, _ -> text);
       if (!first.equals(text)) {
         throw new IllegalHistoryException(
             name,

@@ -37,7 +37,7 @@ public final class CanonicalOrder {
           new Json.Array(values.stream().map(CanonicalOrder::withSortedMembers).toList());
       case Json.Obj(Map<String, Json> members) -> {
         Map<String, Json> sorted = new TreeMap<>(members);
-        sorted.replaceAll((unused, member) -> withSortedMembers(member));
+        sorted.replaceAll((_, member) -> withSortedMembers(member));
         yield new Json.Obj(sorted);
       }
       default -> value;

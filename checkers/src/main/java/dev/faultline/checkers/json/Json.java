@@ -134,7 +134,7 @@ public sealed interface Json {
     if (Math.abs(nearest) <= Long.MAX_VALUE && exact.stripTrailingZeros().scale() <= 0) {
       try {
         return new Int(exact.longValueExact());
-      } catch (ArithmeticException unused) {
+      } catch (ArithmeticException _) {
         // The value is just above Long.MAX_VALUE, but rounds to the same double.
       }
     }

@@ -46,14 +46,14 @@ public final class Members {
   /** Returns whether {@code value} is null, zero, false or empty, like an unset field in Go. */
   public static boolean isZero(Json value) {
     return switch (value) {
-      case Json.Null unused -> true;
+      case Json.Null _ -> true;
       case Json.Text(String text) -> text.isEmpty();
       case Json.Int(long number) -> number == 0;
       case Json.Bool(boolean flag) -> !flag;
       case Json.Array(List<Json> values) -> values.isEmpty();
       case Json.Obj(Map<String, Json> members) -> members.isEmpty();
-      case Json.Real unused -> false;
-      case Json.Decimal unused -> false;
+      case Json.Real _ -> false;
+      case Json.Decimal _ -> false;
     };
   }
 }

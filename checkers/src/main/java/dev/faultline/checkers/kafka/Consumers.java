@@ -64,8 +64,7 @@ final class Consumers {
 
   private void track(LogOperation operation) {
     String f = operation.f();
-    Session session =
-        sessionsByProcess.computeIfAbsent(operation.process(), unused -> new Session());
+    Session session = sessionsByProcess.computeIfAbsent(operation.process(), _ -> new Session());
     if (f.equals(LogOperation.ASSIGN) || f.equals(LogOperation.SUBSCRIBE)) {
       session.manuallyAssigned = f.equals(LogOperation.ASSIGN);
       session.positions.clear();

@@ -40,7 +40,7 @@ final class LogViolations {
    * @param events one event of each operation in the evidence; negative indexes are ignored
    */
   void add(LogAnomaly kind, @Nullable Log log, long offset, Supplier<String> claim, int... events) {
-    List<Finding> shown = findings.computeIfAbsent(kind, unused -> new ArrayList<>());
+    List<Finding> shown = findings.computeIfAbsent(kind, _ -> new ArrayList<>());
     if (shown.size() < MAX_FINDINGS_PER_KIND) {
 
       Finding finding = findingFactory.violation(kind, log == null ? "" : log.key, claim, events);

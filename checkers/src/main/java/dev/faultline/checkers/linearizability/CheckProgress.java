@@ -8,7 +8,7 @@ package dev.faultline.checkers.linearizability;
 public interface CheckProgress {
 
   /** A listener that ignores all updates. */
-  CheckProgress SILENT = (unused, unused2) -> {};
+  CheckProgress SILENT = (_, unused2) -> {};
 
   /**
    * Reports how many keys have been checked.

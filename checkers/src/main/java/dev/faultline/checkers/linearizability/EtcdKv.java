@@ -369,8 +369,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
             if (readRevision > 0 || onlyReads) {
               ranges
                   .computeIfAbsent(
-                      readRevision > 0 ? Json.of(readRevision) : reported,
-                      unused -> new ArrayList<>())
+                      readRevision > 0 ? Json.of(readRevision) : reported, _ -> new ArrayList<>())
                   .add(response);
             }
           }
@@ -409,7 +408,7 @@ record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
     private void recordRead(Json revision, Step response) {
       readsByRevision
-          .computeIfAbsent(revision, unused -> new HashMap<>())
+          .computeIfAbsent(revision, _ -> new HashMap<>())
           .put(response.key(), response.value());
     }
 

@@ -30,9 +30,9 @@ final class FencingToken {
    */
   static @Nullable Json extract(Json result) {
     return switch (result) {
-      case Json.Int unused -> result;
-      case Json.Real unused -> result;
-      case Json.Decimal unused -> result;
+      case Json.Int _ -> result;
+      case Json.Real _ -> result;
+      case Json.Decimal _ -> result;
       case Json.Text(String text) when NUMBER.matcher(text).matches() -> Json.decimal(text.strip());
       case Json.Obj(Map<String, Json> members) -> extractFromMembers(members);
       case Json.Array(List<Json> values) when values.size() == 1 -> extract(values.getFirst());

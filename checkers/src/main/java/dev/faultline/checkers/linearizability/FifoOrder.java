@@ -93,7 +93,7 @@ final class FifoOrder {
           ambiguousValues.add(
               value); // Null is ambiguous with the result of a take on an empty queue.
         }
-        putsByValue.computeIfAbsent(value, unused -> new ArrayDeque<>()).add(i);
+        putsByValue.computeIfAbsent(value, _ -> new ArrayDeque<>()).add(i);
       } else if (!isPut(i) && Operations.isCompletion(event) && !(value instanceof Json.Null)) {
         pairPutWithTake(
             putsByValue.getOrDefault(value, new ArrayDeque<>()).remove(),

@@ -103,7 +103,7 @@ final class KeyEvidence {
           return finding;
         }
       }
-    } catch (BudgetExceededException | OutOfMemoryError unused) {
+    } catch (BudgetExceededException | OutOfMemoryError _) {
       // Fall back to reporting only the operation that cannot be linearized.
     }
     TimedOperation blocked = keyHistory.operation(keyHistory.history().counterpart(completion));

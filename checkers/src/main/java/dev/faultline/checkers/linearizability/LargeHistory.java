@@ -106,7 +106,7 @@ public final class LargeHistory {
     LargeHistory history = new LargeHistory(file, keys, timeLimit, sizes, clock);
     try {
       HistoryReader.scan(file, history.scan);
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       int seen = history.scan.eventCount;
       history.timeoutReason =
           String.format(
@@ -176,7 +176,7 @@ public final class LargeHistory {
     keysDone = 0;
     try {
       checkParts(checker, report);
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       report.addUnknown(
           String.format(
               Locale.ROOT,
@@ -199,7 +199,7 @@ public final class LargeHistory {
     events.putAll(evidenceEventsByPosition);
     HistoryBuilder builder = new HistoryBuilder();
     for (Event event : events.values()) {
-      int unused = builder.append(event);
+      var _ = builder.append(event);
     }
     int[] positions = events.keySet().stream().mapToInt(Integer::intValue).toArray();
     return builder.buildExcerpt(positions, scan.hasTimestamps);
@@ -273,7 +273,7 @@ public final class LargeHistory {
         }
       }
       return true;
-    } catch (HistoryTooLargeException | OutOfMemoryError unused) {
+    } catch (HistoryTooLargeException | OutOfMemoryError _) {
       keysDone = before;
       return false; // The partial results can now be collected.
     }
@@ -292,7 +292,7 @@ public final class LargeHistory {
               throw new IOException(file + " changed during the check; check a copy of it");
             }
             positions[builder.size()] = position;
-            int unused = builder.append(event);
+            var _ = builder.append(event);
           }
         });
     return builder.buildExcerpt(positions, scan.hasTimestamps);

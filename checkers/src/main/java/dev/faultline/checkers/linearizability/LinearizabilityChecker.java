@@ -54,7 +54,7 @@ public final class LinearizabilityChecker implements Checker {
         false,
         Runtime.getRuntime().availableProcessors(),
         System::nanoTime,
-        (finding, unused) -> finding);
+        (finding, _) -> finding);
   }
 
   private LinearizabilityChecker(
@@ -161,10 +161,10 @@ public final class LinearizabilityChecker implements Checker {
     ParallelKeyCheck check;
     try {
       check = new ParallelKeyCheck(recording.history(), this, limits, report);
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       return unknown(
           report, "the check timed out before it examined any operation; give the check more time");
-    } catch (OutOfMemoryError unused) {
+    } catch (OutOfMemoryError _) {
       // The partial results can now be garbage-collected.
       return unknown(
           report,

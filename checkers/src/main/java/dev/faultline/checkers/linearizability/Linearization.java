@@ -27,7 +27,7 @@ final class Linearization {
 
   public static SearchResult decide(Operations operations, Limits limits) {
     return switch (decideWithoutSearch(operations)) {
-      case ObjectAlgorithm.Ordered unused ->
+      case ObjectAlgorithm.Ordered _ ->
           new SearchResult.Linearizable(0, operations.totalMemoryBytes());
       case ObjectAlgorithm.Contradiction contradiction ->
           new SearchResult.NotLinearizable(
@@ -37,7 +37,7 @@ final class Linearization {
                   limits),
               0,
               operations.totalMemoryBytes());
-      case ObjectAlgorithm.Undecided unused -> searchByPartition(operations, limits);
+      case ObjectAlgorithm.Undecided _ -> searchByPartition(operations, limits);
     };
   }
 
@@ -74,7 +74,7 @@ final class Linearization {
       if (partition == null) {
         return List.of(IntStream.range(0, operations.size()).toArray());
       }
-      partitions.computeIfAbsent(partition, unused -> new ArrayList<>()).add(i);
+      partitions.computeIfAbsent(partition, _ -> new ArrayList<>()).add(i);
     }
     return partitions.values().stream()
         .map(partition -> partition.stream().mapToInt(i -> i).toArray())
@@ -124,15 +124,15 @@ final class Linearization {
   private static boolean isKnownNonLinearizable(Operations operations, Limits limits) {
     try {
       return switch (decideWithoutSearch(operations)) {
-        case ObjectAlgorithm.Ordered unused -> false;
-        case ObjectAlgorithm.Contradiction unused -> true;
+        case ObjectAlgorithm.Ordered _ -> false;
+        case ObjectAlgorithm.Contradiction _ -> true;
         // Cases that the zone algorithm leaves undecided are quick to search; those of other
         // algorithms may not be.
-        case ObjectAlgorithm.Undecided unused ->
+        case ObjectAlgorithm.Undecided _ ->
             (operations.space() instanceof RegisterSpace || looksAhead(operations))
                 && Search.run(operations, limits) instanceof SearchResult.NotLinearizable;
       };
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       return false;
     }
   }
@@ -151,7 +151,7 @@ final class Linearization {
       return findUnverifiedLinearization(operations, limits)
           .filter(order -> operations.isLinearization(order, limits))
           .map(order -> Arrays.stream(order).map(operations::invocation).toArray());
-    } catch (BudgetExceededException | OutOfMemoryError unused) {
+    } catch (BudgetExceededException | OutOfMemoryError _) {
       // No linearization can be shown, but the verdict stands.
       return Optional.empty();
     }
@@ -160,8 +160,8 @@ final class Linearization {
   private static Optional<int[]> findUnverifiedLinearization(Operations operations, Limits limits) {
     return switch (decideWithoutSearch(operations)) {
       case ObjectAlgorithm.Ordered ordered -> Optional.of(ordered.order().get());
-      case ObjectAlgorithm.Contradiction unused -> Optional.empty();
-      case ObjectAlgorithm.Undecided unused -> searchOrder(operations, limits);
+      case ObjectAlgorithm.Contradiction _ -> Optional.empty();
+      case ObjectAlgorithm.Undecided _ -> searchOrder(operations, limits);
     };
   }
 

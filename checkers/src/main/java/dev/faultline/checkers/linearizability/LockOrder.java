@@ -53,7 +53,7 @@ final class LockOrder {
       int operation = event >> 1;
       boolean isAcquire = isAcquire(operation);
       if (!Operations.isCompletion(event)) {
-        boolean unused = pendingOfKind(isAcquire).add(operation);
+        var _ = pendingOfKind(isAcquire).add(operation);
       } else if (pendingOfKind(isAcquire).remove(operation)) {
         if (heldPermits == (isAcquire ? permits : 0)) {
           Integer other = pendingOfKind(!isAcquire).pollFirst();

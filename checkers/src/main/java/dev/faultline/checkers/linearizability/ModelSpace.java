@@ -37,7 +37,7 @@ final class ModelSpace<S> implements StateSpace {
 
   ModelSpace(Model<S> model) {
     this.model = model;
-    int unused = internState(model.initial());
+    var _ = internState(model.initial());
   }
 
   /** Returns the number of {@code call}; equivalent calls have the same number. */

@@ -167,7 +167,7 @@ public final class Models {
    */
   private static Optional<Integer> permits(String parameter) {
     return switch (value(parameter).orElse(Json.of(0))) {
-      case Json.Null unused -> Optional.of(Semaphore.UNLIMITED);
+      case Json.Null _ -> Optional.of(Semaphore.UNLIMITED);
       case Json.Int(long permits) when permits > 0 && permits < Semaphore.UNLIMITED ->
           Optional.of((int) permits);
       default -> Optional.empty();

@@ -51,7 +51,7 @@ record NumberRegister(Counter counter) implements BuiltInModel<Json> {
 
   private static Json coerceToNumberIfPossible(Json value) {
     return switch (value) {
-      case Json.Null unused -> Json.of(0);
+      case Json.Null _ -> Json.of(0);
       case Json.Text(String text) when text.isEmpty() -> Json.of(0);
       case Json.Text(String text)
           when text.length() <= Integers.MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->

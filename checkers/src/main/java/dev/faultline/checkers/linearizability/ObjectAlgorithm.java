@@ -68,7 +68,7 @@ public interface ObjectAlgorithm {
     }
 
     public static Contradiction of(Stream<Integer> operations) {
-      return new Contradiction(operations.sorted().distinct().toList(), unused -> Optional.empty());
+      return new Contradiction(operations.sorted().distinct().toList(), _ -> Optional.empty());
     }
 
     public IntStream operations() {

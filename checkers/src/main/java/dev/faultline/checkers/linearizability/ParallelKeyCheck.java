@@ -171,9 +171,9 @@ final class ParallelKeyCheck {
       }
     } catch (UnsupportedCallException e) {
       report.addUnsupportedCall(e);
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       report.addResult(budgetExceededResult(key, false));
-    } catch (OutOfMemoryError unused) {
+    } catch (OutOfMemoryError _) {
       // The budget exceeded the available heap. This key's memory can now be collected.
       report.addResult(budgetExceededResult(key, true));
     }
@@ -189,7 +189,7 @@ final class ParallelKeyCheck {
     Decision decision;
     try {
       decision = decide(invocations, limits);
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       onTimeout.accept(budgetExceededResult(invocations, false));
       return;
     }
@@ -217,7 +217,7 @@ final class ParallelKeyCheck {
     long loads = Arrays.stream(invocations).takeWhile(event -> history.place(event) < 0).count();
     KeyResult key = new KeyResult(name, operations.size() - (int) loads, result);
     switch (result) {
-      case SearchResult.Linearizable unused -> {
+      case SearchResult.Linearizable _ -> {
         Optional<Finding> loss = evidence.ofLoss(limits);
         report.addResult(key);
         if (loss.isPresent()) {
@@ -234,8 +234,8 @@ final class ParallelKeyCheck {
       }
       case SearchResult.BudgetExceeded exceeded when exceeded.outOfMemory() ->
           report.addResult(key);
-      case SearchResult.BudgetExceeded unused -> onTimeout.accept(key);
-      case SearchResult.NotLinearizable(int completion, long unused, long unused2) -> {
+      case SearchResult.BudgetExceeded _ -> onTimeout.accept(key);
+      case SearchResult.NotLinearizable(int completion, long _, long unused2) -> {
         long rank = rank(invocations);
         if (report.selectForExplanation(rank)) {
           Limits overallLimits = new Limits(deadlineNanos, memoryBytes, checker.clock);

@@ -90,7 +90,7 @@ final class RegisterAnomalies {
           && operation.call().answer() == Call.Answer.OK
           && writtenValue(operation) != null
           && !found.equals(writtenValue(operation))) {
-        changes.computeIfAbsent(found, unused -> new ArrayList<>()).add(operation);
+        changes.computeIfAbsent(found, _ -> new ArrayList<>()).add(operation);
       }
     }
     return changes.entrySet().stream()

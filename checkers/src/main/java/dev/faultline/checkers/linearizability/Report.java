@@ -86,8 +86,8 @@ final class Report {
     totalStatesExplored += key.result().states();
     peakBytes = Math.max(peakBytes, key.result().peakBytes());
     switch (key.result()) {
-      case SearchResult.Linearizable unused -> {}
-      case SearchResult.NotLinearizable unused -> violatingKeyCount++;
+      case SearchResult.Linearizable _ -> {}
+      case SearchResult.NotLinearizable _ -> violatingKeyCount++;
       case SearchResult.BudgetExceeded exceeded -> addUnknown(budgetExceededReason(key, exceeded));
     }
   }

@@ -107,7 +107,7 @@ record Semaphore(
       if (held == 0) {
         return null;
       }
-      after.computeIfPresent(owner, (unused, count) -> count == 1 ? null : count - 1);
+      after.computeIfPresent(owner, (_, count) -> count == 1 ? null : count - 1);
       return Collections.unmodifiableMap(after);
     }
     after.put(owner, held + 1);
@@ -184,12 +184,11 @@ record Semaphore(
     Map<Json, Deque<Integer>> held = new HashMap<>();
     for (int operation : linearized) {
       Call call = ModelSpace.callOf(operations, operation);
-      Deque<Integer> acquisitions =
-          held.computeIfAbsent(call.argument(), unused -> new ArrayDeque<>());
+      Deque<Integer> acquisitions = held.computeIfAbsent(call.argument(), _ -> new ArrayDeque<>());
       if (call.f().equals(ACQUIRE)) {
         acquisitions.add(operation);
       } else {
-        int unused = acquisitions.removeLast();
+        var _ = acquisitions.removeLast();
       }
     }
     // Other holders are irrelevant to an illegal release, unless the lock allows only one owner.

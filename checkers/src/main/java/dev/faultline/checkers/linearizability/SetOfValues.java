@@ -129,7 +129,7 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   }
 
   private static void apply(Set<Json> elements, Call call) {
-    boolean unused =
+    var _ =
         switch (call.f()) {
           case ADD -> elements.add(call.argument());
           case REMOVE -> elements.remove(call.argument());

@@ -107,7 +107,7 @@ final class SetOrder {
         .limits()
         .checkPeriodically(
             deadlinePollCounter++); // A single read can be as large as the whole set.
-    return idByElement.computeIfAbsent(element, unused -> idByElement.size());
+    return idByElement.computeIfAbsent(element, _ -> idByElement.size());
   }
 
   private void processEvent(int operation, boolean isCompletion) {

@@ -87,7 +87,7 @@ final class Shrinker {
     Operations withResults =
         prefix.space() instanceof RegisterSpace ? prefix : operations.invokedBefore(completion);
     Shrinker second = new Shrinker(withResults, withResults.completedBy(completion));
-    boolean unused = second.tryKeepSuffix();
+    var _ = second.tryKeepSuffix();
     Operations retained = withResults.subset(second.shrink());
     return new Result(
         retained,
@@ -251,7 +251,7 @@ final class Shrinker {
       SearchResult result = Search.run(remaining, remaining.limits());
       statesExplored += result.states();
       return result instanceof SearchResult.NotLinearizable;
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       return false;
     }
   }

@@ -75,7 +75,7 @@ record UnorderedQueue(boolean redelivers)
         return null;
       }
       if (!redelivers) {
-        after.computeIfPresent(value, (unused, count) -> count == 1 ? null : count - 1);
+        after.computeIfPresent(value, (_, count) -> count == 1 ? null : count - 1);
       }
     }
     return isRead(call) ? state : Collections.unmodifiableMap(after);
@@ -118,7 +118,7 @@ record UnorderedQueue(boolean redelivers)
     }
     return switch (call.result()) {
       case Json.Array(List<Json> values) when call.f().equals(DRAIN) -> values;
-      case Json.Null unused -> List.of();
+      case Json.Null _ -> List.of();
       default -> List.of(call.result());
     };
   }

@@ -107,7 +107,7 @@ final class UnusedValues {
     Json result = call.result();
     if (result instanceof Json.Null) {
       if (model instanceof Lock || !model.usesResult(call)) {
-        withoutResult.computeIfAbsent(call.f(), unused -> new BitSet()).set(invocation);
+        withoutResult.computeIfAbsent(call.f(), _ -> new BitSet()).set(invocation);
       }
       return;
     }

@@ -399,7 +399,7 @@ public final class CrashMessage {
           .lines()
           .filter(line -> !(line.startsWith("[simulation: ") && line.endsWith(" has no effect]")))
           .toList();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of();
     }
   }

@@ -238,7 +238,7 @@ public final class LogsChecker implements Checker {
   private static List<Path> logsOf(@Nullable Path logDirectory, String node) {
     try {
       return LogFiles.list(logDirectory == null ? null : logDirectory.resolve(node), "*.log");
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of(); // The search for logged errors reports unreadable logs.
     }
   }

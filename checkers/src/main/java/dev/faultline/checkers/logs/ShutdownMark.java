@@ -27,7 +27,7 @@ public final class ShutdownMark {
   static long bytesBefore(Path log) {
     try {
       return Long.parseLong(Files.readString(markFileOf(log)).strip());
-    } catch (IOException | NumberFormatException unused) {
+    } catch (IOException | NumberFormatException _) {
       return Long.MAX_VALUE;
     }
   }

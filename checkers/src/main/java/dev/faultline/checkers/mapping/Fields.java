@@ -111,7 +111,7 @@ public final class Fields {
     if (root.slot >= 0) {
       slots[root.slot] = new Json.Obj(row);
     }
-    extractMembers(root, row, slots, root.slot >= 0 ? unused -> {} : onOtherField);
+    extractMembers(root, row, slots, root.slot >= 0 ? _ -> {} : onOtherField);
     return slots;
   }
 
@@ -126,7 +126,7 @@ public final class Fields {
       if (node != null && node.slot >= 0) {
         slots[node.slot] = value;
         if (!node.children.isEmpty()) {
-          extractMembers(node, partsOf(value), slots, unused -> {});
+          extractMembers(node, partsOf(value), slots, _ -> {});
         }
       } else if (value instanceof Json.Obj || (node != null && value instanceof Json.Array)) {
         extractMembers(

@@ -3,6 +3,7 @@ package dev.faultline.checkers.recovery;
 import dev.faultline.checkers.faults.Fact;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ public record CatchUp(
     Excuse.ofFailedFault(failedFault)
         .or(() -> Excuse.ofMachine(schedulingDelayNanos, tasksPerProcessor))
         .ifPresent(excuse -> lags.replaceAll(lag -> lag.excusedBy(excuse)));
-    return lags;
+    return Collections.unmodifiableList(lags);
   }
 
   /**

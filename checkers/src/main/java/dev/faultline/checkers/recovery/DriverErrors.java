@@ -4,6 +4,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.service.ClientErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,15 +31,13 @@ final class DriverErrors {
     if (reply.isOk()) {
       errorsByRoute.remove(route);
     } else if (!code.equals("not-sent") && !code.equals(Reply.NO_OUTCOME)) {
-      Deque<Reply> errors = errorsByRoute.computeIfAbsent(route, unused -> new ArrayDeque<>());
+      Deque<Reply> errors = errorsByRoute.computeIfAbsent(route, _ -> new ArrayDeque<>());
       errors.add(reply);
       if (errors.size() > WINDOW) {
         errors.remove();
       }
       if (!isStall(reply) && !code.equals(OperationError.COMPARE_FAILED)) {
-        errorNanos
-            .computeIfAbsent(reply.node(), unused -> new LinkedHashMap<>())
-            .put(code, nowNanos);
+        errorNanos.computeIfAbsent(reply.node(), _ -> new LinkedHashMap<>()).put(code, nowNanos);
       }
     }
   }
@@ -73,6 +72,6 @@ final class DriverErrors {
         suspects.add(node);
       }
     }
-    return suspects;
+    return Collections.unmodifiableList(suspects);
   }
 }

@@ -39,7 +39,7 @@ record HiddenCrash(String node, String message) {
           }
         }
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The logs checker reports unreadable logs.
     }
     return Optional.empty();

@@ -183,7 +183,7 @@ public final class ProgressView {
     return required()
         .map(each -> each.unreachable().isEmpty() ? 1 : FAILOVER_TIMEOUTS)
         .filter(timeouts -> waitedNanos >= timeouts * settings.electionTimeoutNanos())
-        .map(unused -> waitedNanos)
+        .map(_ -> waitedNanos)
         .orElse(0L);
   }
 
@@ -197,7 +197,7 @@ public final class ProgressView {
   private Optional<ReplicaLag> stuckReplicaAt(long now) {
     return replicas()
         .filter(node -> judge.judgeReplica(node, now).state() == Judgment.State.STUCK)
-        .filter(unused -> judge.serviceAt(now).waitedNanos() < settings.probeTimeoutNanos())
+        .filter(_ -> judge.serviceAt(now).waitedNanos() < settings.probeTimeoutNanos())
         .findFirst()
         .map(node -> ReplicaLag.judged(node, judge, judge.judgeReplica(node, now)));
   }
@@ -253,7 +253,7 @@ public final class ProgressView {
                 Stream.ofNullable(lag),
                 Stream.of(new ProgressCheck(requiredWrites, uncheckedStall)));
     return values
-        .filter(unused -> majority != null)
+        .filter(_ -> majority != null)
         .map(value -> new Liveness.Conclusion(lastEvent, value));
   }
 }

@@ -157,7 +157,7 @@ public final class RecoveryView {
 
   private void polled(long nowNanos, Stage stage, Optional<Shortfall> shortfall) {
     latest = shortfall;
-    unreached.computeIfPresent(stage, (unused, earlier) -> shortfall.orElse(null));
+    unreached.computeIfPresent(stage, (_, earlier) -> shortfall.orElse(null));
     judgment = judge.judgeService(nowNanos);
   }
 
@@ -200,8 +200,7 @@ public final class RecoveryView {
     return clientError
         .or(shortfall::excuse)
         .or(() -> driverErrors.excuse(undamaged(nodes)))
-        .or(() ->
-            judgment.excuse().filter(unused -> wasLastWriteUnanswered && wasLastProbeUnanswered));
+        .or(() -> judgment.excuse().filter(_ -> wasLastWriteUnanswered && wasLastProbeUnanswered));
   }
 
   /** Returns the nodes that must serve a read instead, if enough others have accepted a write. */

@@ -91,7 +91,7 @@ final class ServiceBaseline {
   }
 
   private Evidence evidenceFor(ServiceLevel level) {
-    return evidence.computeIfAbsent(level, unused -> new Evidence());
+    return evidence.computeIfAbsent(level, _ -> new Evidence());
   }
 
   /** Records that {@code nodes} all gave {@code level} in one round of probes. */

@@ -21,7 +21,7 @@ public record Shortfall(String description, List<String> nodes, Optional<Excuse>
   static Optional<Shortfall> of(List<String> clauses, Collection<String> nodes) {
     return Optional.of(
             new Shortfall(String.join("; ", clauses), List.copyOf(nodes), Optional.empty()))
-        .filter(unused -> !clauses.isEmpty());
+        .filter(_ -> !clauses.isEmpty());
   }
 
   Shortfall with(Optional<Excuse> other) {

@@ -72,7 +72,7 @@ final class GroupCheck {
     this.idleEvent =
         faults
             .phase(Phase.RECOVERED)
-            .flatMap(unused -> faults.phase(Phase.FINAL))
+            .flatMap(_ -> faults.phase(Phase.FINAL))
             .map(Phase::event)
             .orElse(Integer.MAX_VALUE);
   }
@@ -209,7 +209,7 @@ final class GroupCheck {
       terms.restart(node);
     }
     // Answers can be delayed. The previous one is only known to be newer than the one before it.
-    List<Integer> events = eventsByNode.computeIfAbsent(node, unused -> new ArrayList<>());
+    List<Integer> events = eventsByNode.computeIfAbsent(node, _ -> new ArrayList<>());
     int since = events.size() < 2 ? 0 : events.get(events.size() - 2);
     events.add(now.event());
     for (FaultWindow fault : faults.windows()) {

@@ -81,7 +81,7 @@ final class HashComparison {
       return;
     }
     Map<String, Observation> byNode =
-        byPosition.computeIfAbsent(now.sample().applied().orElseThrow(), unused -> new TreeMap<>());
+        byPosition.computeIfAbsent(now.sample().applied().orElseThrow(), _ -> new TreeMap<>());
     byNode.remove(now.node());
     for (Observation other : byNode.values()) {
       compare(other.node().compareTo(now.node()) < 0 ? new Pair(other, now) : new Pair(now, other));
@@ -93,7 +93,7 @@ final class HashComparison {
     comparedPositions.add(pair.position());
     Map<Long, Pair> differing =
         differences.computeIfAbsent(
-            List.of(pair.first().node(), pair.second().node()), unused -> new TreeMap<>());
+            List.of(pair.first().node(), pair.second().node()), _ -> new TreeMap<>());
     if (!pair.differs()) {
       differing.clear();
       return;
@@ -106,7 +106,7 @@ final class HashComparison {
 
   /** Notes an observation that was made after recovery and after the load had ended. */
   void addIdle(Observation now) {
-    List<Observation> equal = idleSamples.computeIfAbsent(now.node(), unused -> new ArrayList<>());
+    List<Observation> equal = idleSamples.computeIfAbsent(now.node(), _ -> new ArrayList<>());
     if (!equal.isEmpty() && !equal.getLast().sample().equals(now.sample())) {
       equal.clear();
     }

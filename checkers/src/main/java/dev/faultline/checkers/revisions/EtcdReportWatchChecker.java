@@ -189,11 +189,11 @@ public final class EtcdReportWatchChecker {
   private History withReads() {
     HistoryBuilder builder = new HistoryBuilder();
     for (int i = 0; i < history.size(); i++) {
-      int unused = builder.append(history.event(i).at(0));
+      var _ = builder.append(history.event(i).at(0));
     }
     for (Json read : impliedReads.keySet()) {
       Event invocation = Event.invoke(Integer.MAX_VALUE, "txn", null, Json.array(read));
-      int unused = builder.append(invocation);
+      var _ = builder.append(invocation);
       int unused2 = builder.append(invocation.ok(invocation.value()));
     }
     return builder.build();
@@ -259,7 +259,7 @@ public final class EtcdReportWatchChecker {
               -1);
         }
         addImpliedReads(event, value, delivered);
-        if (reported.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
+        if (reported.computeIfAbsent(revision, _ -> new HashMap<>()).put(key, value) != null) {
           addViolation(
               RevisionAnomaly.REPEATED_CHANGE,
               () ->

@@ -59,7 +59,7 @@ final class InferredChanges {
   private void recordRevealedChange(InferredChange change, Read read) {
     if (revealedBy.putIfAbsent(change, read) == null) {
       NavigableMap<Long, InferredChange> ofKey =
-          latestByKey.computeIfAbsent(change.key(), unused -> new TreeMap<>());
+          latestByKey.computeIfAbsent(change.key(), _ -> new TreeMap<>());
       if (ofKey.isEmpty()
           || ofKey.lastEntry().getValue().afterRevision() < change.afterRevision()) {
         ofKey.put(read.revision(), change);

@@ -56,7 +56,7 @@ final class KnownChanges {
     for (Write write : writes) {
       write.changes.forEach((key, value) -> {
         if (write.mayDeleteSilently(key)) {
-          possibleDeleters.computeIfAbsent(key, unused -> new ArrayList<>()).add(write);
+          possibleDeleters.computeIfAbsent(key, _ -> new ArrayList<>()).add(write);
         }
         Write other = write.deletes(key) ? null : writers.putIfAbsent(Map.entry(key, value), write);
         if (other != null && other.hasFailed()) {
@@ -129,10 +129,10 @@ final class KnownChanges {
   /** Records one change, which may be known only from a watch. */
   void add(String key, Change change) {
     changesByRevisionAndKey
-        .computeIfAbsent(change.revision(), unused -> new TreeMap<>())
+        .computeIfAbsent(change.revision(), _ -> new TreeMap<>())
         .put(key, change);
     changesByKeyAndRevision
-        .computeIfAbsent(key, unused -> new TreeMap<>())
+        .computeIfAbsent(key, _ -> new TreeMap<>())
         .put(change.revision(), change);
   }
 

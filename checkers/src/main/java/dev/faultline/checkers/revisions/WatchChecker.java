@@ -207,7 +207,7 @@ final class WatchChecker {
     Map<Long, Map<String, Json>> reported = new HashMap<>();
     for (RevisionBatch batch : watch.batches()) {
       reported
-          .computeIfAbsent(batch.revision(), unused -> new LinkedHashMap<>())
+          .computeIfAbsent(batch.revision(), _ -> new LinkedHashMap<>())
           .putAll(batch.changes());
     }
     known

@@ -133,7 +133,7 @@ final class Write {
       write
           .changes
           .keySet()
-          .forEach(key -> byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(write));
+          .forEach(key -> byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(write));
     }
     Map<Write, Set<String>> possiblyAbsentKeys = new HashMap<>();
     byKey.forEach((key, ofKey) -> {
@@ -149,8 +149,8 @@ final class Write {
           .filter(write -> write.deletes(key) && !write.hasFailed())
           .filter(
               write -> !write.keyDefinitelyExisted(key, acknowledgedByRevision, possibleDeleters))
-          .forEach(write ->
-              possiblyAbsentKeys.computeIfAbsent(write, unused -> new HashSet<>()).add(key));
+          .forEach(
+              write -> possiblyAbsentKeys.computeIfAbsent(write, _ -> new HashSet<>()).add(key));
     });
     // Apply these last, because each decision above depends on the other writes.
     possiblyAbsentKeys.forEach(Write::markPossiblyAbsent);

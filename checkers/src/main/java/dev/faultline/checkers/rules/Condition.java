@@ -32,7 +32,7 @@ public record Condition(String text) {
 
   private static Matcher matchOperatorAndOperand(String text) {
     Matcher parts = SYNTAX.matcher(text);
-    boolean unused = parts.matches(); // The pattern matches any single line.
+    var _ = parts.matches(); // The pattern matches any single line.
     return parts;
   }
 
@@ -70,7 +70,7 @@ public record Condition(String text) {
   private static @Nullable BigDecimal parseNumberOrNull(String text) {
     try {
       return new BigDecimal(text);
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       return null;
     }
   }

@@ -130,7 +130,7 @@ final class OccurrenceCheck {
   List<Finding> findings(String rule, int queryCompletion) {
     Map<RuleAnomaly, List<Offender>> byKind = new LinkedHashMap<>();
     for (Offender offender : offenders(queryCompletion)) {
-      byKind.computeIfAbsent(offender.kind(), unused -> new ArrayList<>()).add(offender);
+      byKind.computeIfAbsent(offender.kind(), _ -> new ArrayList<>()).add(offender);
     }
     return byKind.values().stream()
         .map(sameKind -> finding(rule, queryCompletion, sameKind))

@@ -39,7 +39,7 @@ public final class RuleMonitor {
       Json value = Members.member(change.value, condition.argument());
       if (change.function.equals(condition.operation()) && !(value instanceof Json.Null)) {
         outcomes
-            .computeIfAbsent(Condition.formatResult(value), unused -> new ArrayList<>())
+            .computeIfAbsent(Condition.formatResult(value), _ -> new ArrayList<>())
             .add(change.outcome);
       }
     }

@@ -117,7 +117,7 @@ public final class Hangs {
     Long usualNanos = latencyNanosByProcess.remove(process);
     Service service =
         services.computeIfAbsent(
-            new NodeAndAccess(attempt.node(), attempt.isReadOnly()), unused -> new Service());
+            new NodeAndAccess(attempt.node(), attempt.isReadOnly()), _ -> new Service());
     service.requests++;
     if (attempt.isUnanswered()
         && attempt.latencyNanos() > shortTimeoutNanos / 2

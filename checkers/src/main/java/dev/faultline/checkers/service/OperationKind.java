@@ -43,13 +43,13 @@ final class OperationKind {
 
   Subject node(String node) {
     return nodes.computeIfAbsent(
-        node, unused -> new Subject(this, Scope.NODE, "through " + node, ServiceView.NEVER));
+        node, _ -> new Subject(this, Scope.NODE, "through " + node, ServiceView.NEVER));
   }
 
   /** Starts to track {@code traits}, which are assumed to have worked until {@code nanos}. */
   void track(Scope scope, List<String> traits, long nanos) {
     traits.forEach(
-        each -> arguments.computeIfAbsent(each, unused -> new Subject(this, scope, each, nanos)));
+        each -> arguments.computeIfAbsent(each, _ -> new Subject(this, scope, each, nanos)));
   }
 
   /** Returns the tracked keys and values that {@code attempt} has. */

@@ -173,7 +173,7 @@ final class Waits {
   }
 
   private Usage usage(String key) {
-    return usageByKey.computeIfAbsent(key, unused -> new Usage());
+    return usageByKey.computeIfAbsent(key, _ -> new Usage());
   }
 
   private static boolean isMultiStepWrite(Attempt attempt) {

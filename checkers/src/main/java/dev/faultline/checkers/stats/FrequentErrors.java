@@ -27,7 +27,7 @@ public final class FrequentErrors {
     events.forEachOrdered(event -> {
       OperationError error = history.error(event);
       if (error != null) {
-        byCode.computeIfAbsent(error.code(), unused -> new ArrayList<>()).add(error);
+        byCode.computeIfAbsent(error.code(), _ -> new ArrayList<>()).add(error);
       }
     });
     return byCode.values().stream().max(Comparator.comparingInt(List::size));

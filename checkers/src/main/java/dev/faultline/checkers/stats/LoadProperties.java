@@ -10,6 +10,7 @@ import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,7 +41,7 @@ record LoadProperties(History history, FaultWindows faults) {
             .filter(RequestRate::isTooLow)
             .map(rate -> Property.notShown(ENOUGH, Cause.PLAN, describeLowRate(rate)))
             .orElse(Property.held(ENOUGH, successes)));
-    return properties;
+    return Collections.unmodifiableList(properties);
   }
 
   /** Injecting faults into a system that never worked proves nothing. */

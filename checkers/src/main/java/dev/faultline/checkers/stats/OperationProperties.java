@@ -75,7 +75,7 @@ public final class OperationProperties {
     List<Property> properties = new ArrayList<>(inPeriod("", invocation -> true, true));
     faults
         .phase(Phase.HEAL)
-        .filter(unused -> faults.phase(Phase.RECOVERED).isPresent() && !faults.windows().isEmpty())
+        .filter(_ -> faults.phase(Phase.RECOVERED).isPresent() && !faults.windows().isEmpty())
         .ifPresent(heal ->
             properties.addAll(
                 inPeriod(AFTER_HEALING, invocation -> invocation > heal.event(), true)));
@@ -216,7 +216,7 @@ public final class OperationProperties {
     int lastSuccess = -1;
     for (Map.Entry<Integer, String> operation : kinds.entrySet()) {
       int event = operation.getKey();
-      Attempts attempts = byKind.computeIfAbsent(operation.getValue(), unused -> new Attempts());
+      Attempts attempts = byKind.computeIfAbsent(operation.getValue(), _ -> new Attempts());
       if (!includesInvocation.test(history.counterpart(event))) {
         continue;
       }

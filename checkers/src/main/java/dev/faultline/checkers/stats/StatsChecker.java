@@ -64,7 +64,7 @@ public final class StatsChecker implements Checker {
 
   /** Creates a checker that requires only the faults which the history lists as planned. */
   public StatsChecker() {
-    this(List.of(), unused -> List.of());
+    this(List.of(), _ -> List.of());
   }
 
   /**

@@ -80,7 +80,7 @@ final class AmbiguousReads {
   }
 
   Sources sources(int read) {
-    return sources.computeIfAbsent(result(read), unused -> findSources(read));
+    return sources.computeIfAbsent(result(read), _ -> findSources(read));
   }
 
   private Sources findSources(int read) {
@@ -125,7 +125,7 @@ final class AmbiguousReads {
       anomalies.add(
           Anomaly.INTERNAL,
           key,
-          unused -> describeRead(read) + ", which contradicts its own earlier write",
+          _ -> describeRead(read) + ", which contradicts its own earlier write",
           t);
     }
     Sources all = sources(read);
@@ -154,7 +154,7 @@ final class AmbiguousReads {
     anomalies.add(
         kinds.size() == 1 ? kinds.getFirst() : Anomaly.G1,
         key,
-        unused ->
+        _ ->
             describeRead(read)
                 + ", but every write that would explain this "
                 + kinds.stream()

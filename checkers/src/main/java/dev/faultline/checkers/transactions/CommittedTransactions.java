@@ -89,7 +89,7 @@ final class CommittedTransactions {
     for (int read : reads) {
       List<Integer> sources =
           sourcesByResult.computeIfAbsent(
-              transactions.ambiguousReads().result(read), unused -> addSources(read));
+              transactions.ambiguousReads().result(read), _ -> addSources(read));
       history.addAmbiguousRead(
           new AmbiguousRead(
               committedIds[transactions.transactionOf(read)],

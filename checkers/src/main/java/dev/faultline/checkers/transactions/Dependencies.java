@@ -79,7 +79,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
                 transactions.isOmittedByScan(op)
                     ? transactions.value(op)
                     : transactions.versionRead(op),
-                unused -> new IntArrayList())
+                _ -> new IntArrayList())
             .add(t);
       } else {
         for (int after : next) {
@@ -134,23 +134,29 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * if it is not a data dependency.
    */
   @Nullable Reason reason(int from, int to, int kind) {
-    if (kind == Dependency.WR) {
-      for (int op = transactions.firstOperation(to); op < transactions.endOperation(to); op++) {
-        if (readsInstalledVersion(op)
-            && transactions.writer(transactions.versionRead(op)) == from) {
-          return new Reason(transactions.versions.writeOf(transactions.versionRead(op)), op);
-        }
+    return switch (kind) {
+      case Dependency.WR -> findRead(from, to);
+      case Dependency.WW -> {
+        Reason direct = findOverwrite(from, to, transactions::isWrite, this::next);
+        yield direct != null
+            ? direct
+            : findOverwrite(from, to, transactions::isWrite, this::nextCommitted);
       }
-    } else if (kind == Dependency.WW) {
-      Reason direct = findOverwrite(from, to, transactions::isWrite, this::next);
-      return direct != null
-          ? direct
-          : findOverwrite(from, to, transactions::isWrite, this::nextCommitted);
-    } else if (kind == Dependency.RW) {
-      Reason item = findOverwrite(from, to, transactions::isRead, this::next);
-      return item != null
-          ? item
-          : findOverwrite(from, to, transactions::isOmittedByScan, this::next);
+      case Dependency.RW -> {
+        Reason item = findOverwrite(from, to, transactions::isRead, this::next);
+        yield item != null
+            ? item
+            : findOverwrite(from, to, transactions::isOmittedByScan, this::next);
+      }
+      default -> null;
+    };
+  }
+
+  private @Nullable Reason findRead(int from, int to) {
+    for (int op = transactions.firstOperation(to); op < transactions.endOperation(to); op++) {
+      if (readsInstalledVersion(op) && transactions.writer(transactions.versionRead(op)) == from) {
+        return new Reason(transactions.versions.writeOf(transactions.versionRead(op)), op);
+      }
     }
     return null;
   }
@@ -253,7 +259,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
         continue;
       }
       IntArrayList earlier =
-          committed.computeIfAbsent(transaction.process(), unused -> new IntArrayList());
+          committed.computeIfAbsent(transaction.process(), _ -> new IntArrayList());
       int last = earlier.size() - 1;
       // Transactions that never completed are listed last, so skip those that completed after this
       // one was invoked.

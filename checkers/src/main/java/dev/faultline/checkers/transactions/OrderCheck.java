@@ -82,10 +82,9 @@ final class OrderCheck {
       if (model == ConsistencyModel.REPEATABLE_READ
           && !(analysis.transactions.scans.omitted().isEmpty()
               && analysis.transactions.limitedScans.isEmpty())) {
-        boolean unused =
-            holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsIfPhantomsAllowed(Level.SERIALIZABLE);
+        var _ = holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsIfPhantomsAllowed(Level.SERIALIZABLE);
       } else if (level.isPresent()) {
-        boolean unused = holds(level.get());
+        var _ = holds(level.get());
       } else if (ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED)) {
         decideByAdjacentLevels(model);
       }
@@ -170,8 +169,7 @@ final class OrderCheck {
   private boolean holds(Level level) {
     return refutation == null
         && recordOutcome(
-            level,
-            outcomes.computeIfAbsent(level, unused -> searchAndVerifyByReplay(history(), level)));
+            level, outcomes.computeIfAbsent(level, _ -> searchAndVerifyByReplay(history(), level)));
   }
 
   private boolean holdsIfPhantomsAllowed(Level level) {
@@ -219,7 +217,7 @@ final class OrderCheck {
     if (outcome instanceof Schedule schedule && !strong.isWeak()) {
       try {
         missed = ScanWindow.missedKeys(transactions, schedule, deadline);
-      } catch (OutOfTimeException unused) {
+      } catch (OutOfTimeException _) {
         return new Outcome.Undecided("the replay of the scans timed out; give the check more time");
       }
       if (missed.isEmpty()) {
@@ -250,7 +248,7 @@ final class OrderCheck {
           : new Outcome.Undecided(
               "%sit does not explain transaction #%d; this is a bug in Faultline, please report it"
                   .formatted(prefix, unexplained.invocation()));
-    } catch (OutOfTimeException unused) {
+    } catch (OutOfTimeException _) {
       return new Outcome.Undecided(prefix + "its replay timed out; give the check more time");
     }
   }

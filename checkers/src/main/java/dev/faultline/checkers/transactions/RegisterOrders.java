@@ -151,8 +151,7 @@ final class RegisterOrders implements VersionOrder {
           List<Edge> cycle = combined.shortCycle(members);
           List<Integer> witnesses = sources.witnesses(cycle);
           VersionOrderExplainer explainer =
-              new VersionOrderExplainer(
-                  sources, unused -> false, t -> "T" + (witnesses.indexOf(t) + 1));
+              new VersionOrderExplainer(sources, _ -> false, t -> "T" + (witnesses.indexOf(t) + 1));
           anomalies.add(
               Anomaly.CYCLIC_VERSIONS,
               versions.keyOf(members[0]),

@@ -44,7 +44,7 @@ final class RepeatedElements {
     this.versions = original.versions;
     for (int op = 0; op < original.operationCount(); op++) {
       if (isNonFailedAppendOfRepeatedElement(op)) {
-        appends.computeIfAbsent(original.value(op), unused -> new ArrayList<>()).add(op);
+        appends.computeIfAbsent(original.value(op), _ -> new ArrayList<>()).add(op);
       }
     }
     int[] occurrences = new int[versions.versionCount()];

@@ -135,7 +135,7 @@ final class Replay {
     int[] lastPosition = new int[position.length];
     for (int t = 0; t < position.length; t++) {
       if (transactions.get(t).isOk()) {
-        IntArrayList session = sessions.computeIfAbsent(session(t), unused -> new IntArrayList());
+        IntArrayList session = sessions.computeIfAbsent(session(t), _ -> new IntArrayList());
         lastPosition[t] =
             Math.max(
                 position[t], session.isEmpty() ? 0 : lastPosition[session.get(session.size() - 1)]);

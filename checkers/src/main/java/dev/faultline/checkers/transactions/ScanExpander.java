@@ -106,7 +106,7 @@ final class ScanExpander {
    */
   int key(String name) {
     if (hasIntegerRanges) {
-      int unused = versions.key(integerOrText(name));
+      var _ = versions.key(integerOrText(name));
     }
     Json key = versions.keyForMemberName(name);
     if (key != null) {

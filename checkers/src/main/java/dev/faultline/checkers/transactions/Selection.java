@@ -104,8 +104,8 @@ sealed interface Selection {
   default boolean matches(Json value) {
     return !(value instanceof Json.Null)
         && switch (this) {
-          case Range unused -> true;
-          case All unused -> true;
+          case Range _ -> true;
+          case All _ -> true;
           case Equal(Json expected) -> expected.equals(value);
           case Remainder(long modulus, long remainder) ->
               value instanceof Json.Int(long number) && Math.floorMod(number, modulus) == remainder;
@@ -116,7 +116,7 @@ sealed interface Selection {
   default String text() {
     return switch (this) {
       case Range(Json from, Json to) -> formatBound(from) + ".." + formatBound(to);
-      case All unused -> "all rows";
+      case All _ -> "all rows";
       case Equal(Json value) -> "value = " + JsonWriter.toString(value);
       case Remainder(long modulus, long remainder) -> "value % " + modulus + " = " + remainder;
     };

@@ -252,7 +252,7 @@ final class TransactionAnalysis {
       KeyConsistency.of(model)
           .ifPresent(guarantee ->
               modelsByGuarantee
-                  .computeIfAbsent(guarantee, unused -> EnumSet.noneOf(ConsistencyModel.class))
+                  .computeIfAbsent(guarantee, _ -> EnumSet.noneOf(ConsistencyModel.class))
                   .add(model));
     }
     return modelsByGuarantee.entrySet().stream()
@@ -274,7 +274,7 @@ final class TransactionAnalysis {
     if (options.linearizableKeys()) {
       // The lists already give the version order. This runs only to report contradictions with
       // real-time order.
-      VersionOrder unused =
+      var _ =
           inferVersionOrder(
               listOrders,
               EnumSet.of(VersionSource.LINEARIZABLE_KEYS),
@@ -288,7 +288,7 @@ final class TransactionAnalysis {
    * order.
    */
   private VersionOrder analyseRegisters(ReadAnomalies reads) {
-    reads.find(unused -> false);
+    reads.find(_ -> false);
     return inferVersionOrder(
         null, options.assumedVersionOrderSources(), Revisions.of(transactions, collector));
   }
@@ -305,7 +305,7 @@ final class TransactionAnalysis {
   private static <T> @Nullable T nullOnTimeout(Supplier<T> work) {
     try {
       return work.get();
-    } catch (OutOfTimeException unused) {
+    } catch (OutOfTimeException _) {
       return null;
     }
   }
@@ -346,7 +346,7 @@ final class TransactionAnalysis {
       for (Cycle each : classifier.reclassify(search.search(component), component)) {
         Cycle cycle = dependencies.classify(each);
         counts.merge(cycle.anomaly(), 1, Integer::sum);
-        List<Cycle> examples = cycles.computeIfAbsent(cycle.anomaly(), unused -> new ArrayList<>());
+        List<Cycle> examples = cycles.computeIfAbsent(cycle.anomaly(), _ -> new ArrayList<>());
         if (examples.size() < options.examples()) {
           examples.add(cycle);
         }

@@ -170,7 +170,7 @@ public final class TransactionChecker implements Checker {
     }
     try {
       analysis.transactions.problems.locate(file);
-    } catch (IOException | RuntimeException unused) {
+    } catch (IOException | RuntimeException _) {
       // The verdict stands, and problems are identified by their events instead.
     }
     return withEvidence.apply(report(analysis, startNanos));

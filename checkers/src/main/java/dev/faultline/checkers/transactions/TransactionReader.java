@@ -217,8 +217,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     return Members.elements(steps).stream()
         .map(Members::elements)
         .filter(parts -> parts.size() > 1)
-        .anyMatch(parts ->
-            !databaseByKey.computeIfAbsent(parts.get(1), unused -> database).equals(database));
+        .anyMatch(
+            parts -> !databaseByKey.computeIfAbsent(parts.get(1), _ -> database).equals(database));
   }
 
   /**

@@ -180,7 +180,7 @@ final class TransactionReport {
                 offendingTransaction == null
                     ? null
                     : formatter.sortedEventIndexesOf(List.of(offendingTransaction)).getLast());
-    findings.computeIfAbsent(anomaly, unused -> new ArrayList<>()).add(finding);
+    findings.computeIfAbsent(anomaly, _ -> new ArrayList<>()).add(finding);
     return finding;
   }
 

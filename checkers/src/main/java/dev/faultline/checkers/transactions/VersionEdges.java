@@ -179,7 +179,7 @@ final class VersionEdges {
   private void addRevisionEdges(int key, List<Edge> edges) {
     Map<Long, List<Integer>> byRevision = new TreeMap<>();
     for (int version : revisions.isEmpty() ? new int[0] : versions(key)) {
-      byRevision.computeIfAbsent(revisions.of(version), unused -> new ArrayList<>()).add(version);
+      byRevision.computeIfAbsent(revisions.of(version), _ -> new ArrayList<>()).add(version);
     }
     byRevision.remove(Revisions.UNKNOWN);
     int last = Access.NONE;

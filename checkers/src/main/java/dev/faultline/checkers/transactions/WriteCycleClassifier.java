@@ -105,7 +105,7 @@ final class WriteCycleClassifier {
       return writes.components(deadline).stream()
           .flatMap(component -> search.search(component).stream())
           .toList();
-    } catch (OutOfTimeException unused) {
+    } catch (OutOfTimeException _) {
       return List.of(); // The deadline records the timeout.
     }
   }

@@ -139,7 +139,7 @@ class EdnReaderTest {
     assertThatThrownBy(
             () -> {
               EdnReader reader = new EdnReader(new StringReader(edn));
-              var unused = reader.next();
+              var _ = reader.next();
               throw reader.literalErrors().values().iterator().next();
             })
         .isInstanceOf(SyntaxException.class)

@@ -64,7 +64,7 @@ class JepsenFaultsTest {
   }
 
   private void nemesis(String f, String value, long nanos) {
-    int unused =
+    var _ =
         history.append(
             new Event(
                 nanos,

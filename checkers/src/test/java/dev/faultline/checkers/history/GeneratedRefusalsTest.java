@@ -94,7 +94,7 @@ class GeneratedRefusalsTest {
     if (mustRefuse || lies) {
       record(hasEvents, f, ",\"v\":" + value, f.equals("add") ? 409 : 404);
     } else {
-      boolean unused = f.equals("remove") ? state.remove(value) : state.add(value);
+      var _ = f.equals("remove") ? state.remove(value) : state.add(value);
       record(hasEvents, f, ",\"v\":" + value, 200);
     }
     return lies;

@@ -220,7 +220,7 @@ class HistoryReaderTest {
             EventFile.ofNative(file)
                 .read(
                     false,
-                    (unused, unused2, unused3) -> {
+                    (_, unused2, unused3) -> {
                       throw new IllegalArgumentException("a defect");
                     }))
         .isInstanceOf(IllegalArgumentException.class)

@@ -78,7 +78,7 @@ final class RandomLayout {
   private String pick(String words) {
     return choices.computeIfAbsent(
         words,
-        unused -> {
+        _ -> {
           String[] groups = words.split(" \\| ", -1);
           String[] all = groups[random.nextInt(25) == 0 ? groups.length - 1 : 0].split(" ", -1);
           return all[random.nextInt(all.length)];

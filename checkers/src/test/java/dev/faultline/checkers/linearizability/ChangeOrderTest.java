@@ -43,7 +43,7 @@ class ChangeOrderTest {
 
     @Test
     void isUndecidedForAPlainRegister() {
-      ChangeOrder order = new ChangeOrder(unused -> null);
+      ChangeOrder order = new ChangeOrder(_ -> null);
       Operations plain = OperationEncoder.encode(OneKey.model("register"), List.of());
       assertThat(order.decide(plain)).isInstanceOf(ObjectAlgorithm.Undecided.class);
     }

@@ -47,13 +47,13 @@ class KeyHistoryTest {
       assertThat(encoded.completion(i)).isEqualTo(expected.completion(i));
       int call = encoded.call(i);
       int expectedCall = expected.call(i);
-      assertThat(same.computeIfAbsent(call, unused -> expectedCall)).isEqualTo(expectedCall);
+      assertThat(same.computeIfAbsent(call, _ -> expectedCall)).isEqualTo(expectedCall);
       for (int[] pair :
           List.of(
               new int[] {space.requires(call), expectedSpace.requires(expectedCall)},
               new int[] {space.excludes(call), expectedSpace.excludes(expectedCall)},
               new int[] {space.writes(call), expectedSpace.writes(expectedCall)})) {
-        assertThat(sameValue.computeIfAbsent(pair[0], unused -> pair[1])).isEqualTo(pair[1]);
+        assertThat(sameValue.computeIfAbsent(pair[0], _ -> pair[1])).isEqualTo(pair[1]);
       }
     }
     assertThat(same.values()).doesNotHaveDuplicates();
@@ -115,7 +115,7 @@ class KeyHistoryTest {
       Json value = random.nextInt(10) == 0 ? Json.of("v" + integer) : Json.of(integer);
       int write = space.number(null, null, value);
       int next = expected.size();
-      assertThat(space.writes(write)).isEqualTo(expected.computeIfAbsent(value, unused -> next));
+      assertThat(space.writes(write)).isEqualTo(expected.computeIfAbsent(value, _ -> next));
       assertThat(space.stateCount()).isEqualTo(expected.size());
     }
   }

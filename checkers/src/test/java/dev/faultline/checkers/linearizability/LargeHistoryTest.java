@@ -277,7 +277,7 @@ class LargeHistoryTest {
       }
       AtomicBoolean isOver = new AtomicBoolean();
       CheckProgress progress =
-          (unused, unused2) -> {
+          (_, unused2) -> {
             if (!isOver.getAndSet(true)) {
               throw new OutOfMemoryError("as if");
             }

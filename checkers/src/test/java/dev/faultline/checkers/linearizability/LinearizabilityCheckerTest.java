@@ -47,7 +47,7 @@ class LinearizabilityCheckerTest {
   void reportsProgressAfterEachKey() {
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     Script script = new Script().key("a").did(0, "write", "1").key("b").did(1, "read", "9");
-    CheckResult unused =
+    CheckResult _ =
         check(
             checker.reportingTo((done, keys) -> told.add(done + " of " + keys)),
             script.key("c").did(0, "write", "1"));
@@ -80,7 +80,7 @@ class LinearizabilityCheckerTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     Model<Long> model =
         new Scripted(call -> {
-          boolean unused = threads.add(Thread.currentThread());
+          var _ = threads.add(Thread.currentThread());
         });
     Script script = new Script().key("a").did(0, "add", "1").key("b").did(1, "add", "2");
     CheckResult result = check(new LinearizabilityChecker(model).withThreads(1), script);
@@ -106,7 +106,7 @@ class LinearizabilityCheckerTest {
           }
           // Slow enough that nobody comes to the end before the failure is known.
           failed.await();
-          boolean unused = never.await(1, TimeUnit.MILLISECONDS);
+          var _ = never.await(1, TimeUnit.MILLISECONDS);
           steps.incrementAndGet();
         });
     assertThatThrownBy(() -> check(new LinearizabilityChecker(model).withThreads(2), script))
@@ -135,7 +135,7 @@ class LinearizabilityCheckerTest {
     Model<Long> model =
         new Scripted(call -> {
           waiting.interrupt();
-          boolean unused = never.await(1, TimeUnit.MILLISECONDS);
+          var _ = never.await(1, TimeUnit.MILLISECONDS);
           steps.incrementAndGet();
         });
     assertThatThrownBy(() -> check(new LinearizabilityChecker(model).withThreads(2), script))

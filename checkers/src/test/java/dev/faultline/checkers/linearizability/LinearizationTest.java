@@ -144,8 +144,7 @@ class LinearizationTest {
   }
 
   private int blocked(String model) {
-    return decide(model)
-            instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)
+    return decide(model) instanceof SearchResult.NotLinearizable(int blocked, long _, long unused2)
         ? blocked
         : -1;
   }

@@ -3,6 +3,7 @@ package dev.faultline.checkers.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -221,7 +222,7 @@ class LocksAndCollectionsTest {
       if (call.result().equals(Json.of(state))) {
         same.add(state);
       }
-      return same;
+      return Collections.unmodifiableSet(same);
     }
 
     @Override

@@ -202,8 +202,8 @@ class ModelOracleTest {
 
   private static int blocked(SearchResult result) {
     return switch (result) {
-      case SearchResult.Linearizable unused -> Operations.NEVER;
-      case SearchResult.NotLinearizable(int blocked, long unused, long unused2) -> blocked;
+      case SearchResult.Linearizable _ -> Operations.NEVER;
+      case SearchResult.NotLinearizable(int blocked, long _, long unused2) -> blocked;
       case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };
   }

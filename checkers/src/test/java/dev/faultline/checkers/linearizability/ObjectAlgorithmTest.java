@@ -112,11 +112,11 @@ class ObjectAlgorithmTest {
   private static boolean holds(Sequence model, List<TimedOperation> operations, boolean expected) {
     Operations encoded = OperationEncoder.encode(model, operations);
     return switch (Linearization.decideWithoutSearch(encoded)) {
-      case ObjectAlgorithm.Ordered unused -> {
+      case ObjectAlgorithm.Ordered _ -> {
         assertThat(expected).as(operations::toString).isTrue();
         yield true;
       }
-      case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) -> {
+      case ObjectAlgorithm.Contradiction(List<Integer> witness, var _) -> {
         assertThat(expected).as(operations::toString).isFalse();
         List<TimedOperation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Search.run(OperationEncoder.encode(model, part), limits()))
@@ -124,7 +124,7 @@ class ObjectAlgorithmTest {
             .isInstanceOf(SearchResult.NotLinearizable.class);
         yield true;
       }
-      case ObjectAlgorithm.Undecided unused -> {
+      case ObjectAlgorithm.Undecided _ -> {
         List<Json> put =
             operations.stream()
                 .filter(operation -> operation.call().f().equals(model.put()))
@@ -194,7 +194,7 @@ class ObjectAlgorithmTest {
             .as(operations::toString)
             .isEqualTo(Permutations.anyFits(model, operations));
       }
-      if (conclusion instanceof ObjectAlgorithm.Contradiction(List<Integer> witness, var unused)
+      if (conclusion instanceof ObjectAlgorithm.Contradiction(List<Integer> witness, var _)
           && !witness.isEmpty()) {
         List<TimedOperation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Permutations.anyFits(model, part))
@@ -224,7 +224,7 @@ class ObjectAlgorithmTest {
       Operations encoded = OperationEncoder.encode(model, operations);
       if (Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
           && Linearization.decide(encoded, limits())
-              instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)) {
+              instanceof SearchResult.NotLinearizable(int blocked, long _, long unused2)) {
         violations++;
         assertThat(Permutations.anyFits(model, knownAt(model, operations, blocked)))
             .as(() -> blocked + " in " + operations)

@@ -70,8 +70,8 @@ public final class OneKey {
   /** Returns whether {@code operations}, by invocation, are {@code ordered} or have no order. */
   public static String decided(Model<?> model, List<TimedOperation> operations) {
     return switch (Linearization.decide(OperationEncoder.encode(model, operations), Limits.NONE)) {
-      case SearchResult.Linearizable unused -> "ordered";
-      case SearchResult.NotLinearizable unused -> "no order";
+      case SearchResult.Linearizable _ -> "ordered";
+      case SearchResult.NotLinearizable _ -> "no order";
       case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };
   }
@@ -80,9 +80,9 @@ public final class OneKey {
   public static String conclusion(
       Function<Operations, Conclusion> algorithm, Model<?> model, List<TimedOperation> operations) {
     return switch (algorithm.apply(OperationEncoder.encode(model, operations))) {
-      case ObjectAlgorithm.Ordered unused -> "ordered";
-      case ObjectAlgorithm.Undecided unused -> "undecided";
-      case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) ->
+      case ObjectAlgorithm.Ordered _ -> "ordered";
+      case ObjectAlgorithm.Undecided _ -> "undecided";
+      case ObjectAlgorithm.Contradiction(List<Integer> witness, var _) ->
           witness.stream().map(i -> operations.get(i).invocation()).sorted().toList().toString();
     };
   }

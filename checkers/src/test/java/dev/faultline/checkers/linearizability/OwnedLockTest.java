@@ -63,7 +63,7 @@ class OwnedLockTest {
       } else if (!busy.isEmpty()) {
         int process = busy.remove(/* index */ random.nextInt(busy.size()));
         boolean lost = random.nextInt(6) == 0;
-        Script unused = lost ? script.info(process) : script.ok(process);
+        var _ = lost ? script.info(process) : script.ok(process);
         idle.add(lost ? next++ : process);
       }
     }

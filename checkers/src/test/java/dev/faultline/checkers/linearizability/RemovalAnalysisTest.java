@@ -118,7 +118,7 @@ class RemovalAnalysisTest {
           Vocabulary.of(model.name()).history(model, random, 3 + random.nextInt(6), 4, 0, 0.15);
       Operations all = OperationEncoder.encode(model, operations);
       BitSet removed = new BitSet();
-      IntStream.range(0, all.size()).filter(unused -> random.nextBoolean()).forEach(removed::set);
+      IntStream.range(0, all.size()).filter(_ -> random.nextBoolean()).forEach(removed::set);
       assertThat(new RemovalAnalysis(all).restrictToRemovable(removed)).isTrue();
       writes += removed.stream().allMatch(all::isReadOnly) ? 0 : 1;
       List<TimedOperation> kept =

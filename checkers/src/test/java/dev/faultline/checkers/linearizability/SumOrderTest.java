@@ -56,11 +56,11 @@ class SumOrderTest {
         assertThat(operations.isLinearization(order.get(), Limits.NONE)).as(all::toString).isTrue();
         yield 1;
       }
-      case Contradiction unused -> {
+      case Contradiction _ -> {
         assertThat(Permutations.anyFits(COUNTER, all)).as(all::toString).isFalse();
         yield -1;
       }
-      case ObjectAlgorithm.Undecided unused -> 0;
+      case ObjectAlgorithm.Undecided _ -> 0;
     };
   }
 

@@ -94,15 +94,14 @@ class UnorderedQueueTest {
       }
       boolean lost = loses && !inside.isEmpty();
       if (lost) {
-        int unused = inside.remove(/* index */ random.nextInt(inside.size()));
+        var _ = inside.remove(/* index */ random.nextInt(inside.size()));
       }
       for (int process = 0; process < 3; process++) {
         script.invoke(process, "drain", "null");
         got.put(process, new ArrayList<>());
       }
       while (!inside.isEmpty()) {
-        got.computeIfAbsent(random.nextInt(3), unused -> new ArrayList<>())
-            .add(inside.removeLast());
+        got.computeIfAbsent(random.nextInt(3), _ -> new ArrayList<>()).add(inside.removeLast());
       }
       got.forEach((process, values) -> script.ok(process, values.toString()));
       return lost;

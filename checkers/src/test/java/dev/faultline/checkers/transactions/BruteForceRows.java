@@ -4,6 +4,7 @@ import dev.faultline.checkers.transactions.RandomRows.Kind;
 import dev.faultline.checkers.transactions.RandomRows.Step;
 import dev.faultline.checkers.transactions.RandomRows.Txn;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -105,7 +106,7 @@ final class BruteForceRows {
     }
     Set<Integer> views = new HashSet<>();
     choose(txn, external, new int[external.size()], 0, views);
-    return views;
+    return Collections.unmodifiableSet(views);
   }
 
   private boolean sees(Txn txn, Read read, int state) {

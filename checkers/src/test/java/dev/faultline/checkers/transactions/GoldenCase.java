@@ -137,7 +137,7 @@ record GoldenCase(Json.Obj json) {
     return list(member(event, "value")).stream()
         .map(GoldenCase::list)
         .filter(op -> text(op.getFirst()).equals("w") && op.get(1).equals(read.get(1)))
-        .reduce((unused, last) -> last)
+        .reduce((_, last) -> last)
         .filter(op -> op.get(2).equals(read.get(2)))
         .isPresent();
   }

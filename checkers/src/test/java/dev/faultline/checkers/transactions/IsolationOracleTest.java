@@ -134,8 +134,8 @@ class IsolationOracleTest {
         .mapToObj(part -> tallies(workload, part))
         .toList()
         .forEach(some ->
-            some.forEach((model, tally) ->
-                tallies.computeIfAbsent(model, unused -> new Tally()).add(tally)));
+            some.forEach(
+                (model, tally) -> tallies.computeIfAbsent(model, _ -> new Tally()).add(tally)));
     reporter.publishEntry(workload.word() + " histories", String.valueOf(HISTORIES));
     tallies.forEach((model, tally) -> {
       reporter.publishEntry(workload.word() + " " + model.word(), tally.toString());
@@ -166,7 +166,7 @@ class IsolationOracleTest {
           compare(
               new Trial(database, workload, all, model, promise),
               () -> oracle.isPossible(promise.level(), promise.order()),
-              tallies.computeIfAbsent(model, unused -> new Tally()),
+              tallies.computeIfAbsent(model, _ -> new Tally()),
               workload + " " + isolation + " seed " + seed + " " + model.word()));
     }
     return tallies;
@@ -200,7 +200,7 @@ class IsolationOracleTest {
     private boolean tried(Level level, Order order) {
       return known.computeIfAbsent(
           new Promise(level, order),
-          unused -> new BruteForceIsolation(database, workload, all, level, order).isPossible());
+          _ -> new BruteForceIsolation(database, workload, all, level, order).isPossible());
     }
   }
 
@@ -360,7 +360,7 @@ class IsolationOracleTest {
       List<Txn> all = database.run(MAX_TRANSACTIONS);
       Set<ConsistencyModel> chosen =
           IntStream.range(0, 3)
-              .mapToObj(unused -> models.get(random.nextInt(models.size())))
+              .mapToObj(_ -> models.get(random.nextInt(models.size())))
               .collect(Collectors.toSet());
       boolean isRefuted =
           chosen.stream()

@@ -53,7 +53,7 @@ class LargeSearchTest {
       }
       int session = random.nextInt(300);
       sessions
-          .computeIfAbsent(session, unused -> new ArrayList<>())
+          .computeIfAbsent(session, _ -> new ArrayList<>())
           .add(session + " ok " + String.join(";", steps));
     }
     Txns txns = new Txns(Workload.WR);

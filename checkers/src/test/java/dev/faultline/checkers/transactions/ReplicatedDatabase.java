@@ -71,7 +71,7 @@ final class ReplicatedDatabase {
   private List<Op> operations() {
     int writesInFour = 2 * random.nextInt(3);
     return IntStream.range(0, 1 + random.nextInt(3) + random.nextInt(2))
-        .mapToObj(unused -> {
+        .mapToObj(_ -> {
           boolean write = random.nextInt(4) < writesInFour;
           return new Op(write, random.nextInt(keys), write ? ++lastValue : 0);
         })

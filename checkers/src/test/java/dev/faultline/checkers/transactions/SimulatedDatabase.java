@@ -270,7 +270,7 @@ final class SimulatedDatabase {
   }
 
   private void install(Op op) {
-    state.computeIfAbsent(op.key, unused -> new ArrayList<>()).add(op.value);
+    state.computeIfAbsent(op.key, _ -> new ArrayList<>()).add(op.value);
     op.revision = revision;
     revisions.put(op.key * 1000 + op.value, op.revision);
   }

@@ -143,7 +143,7 @@ final class Txns {
             if (to >= count) { // Many missed the same writes.
               graph.visit(
                   to,
-                  (unused, writer, kind) -> {
+                  (_, writer, kind) -> {
                     if (writer != from) {
                       visitor.edge(from, writer, kind);
                     }

@@ -75,7 +75,7 @@ final class ChaosTestExtension
       return e.getCause() instanceof EnvironmentException missing
           ? describeWithRemedy(missing)
           : "";
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       return ""; // A misconfigured test must fail, not be skipped.
     }
   }

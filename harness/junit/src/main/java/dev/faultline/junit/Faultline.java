@@ -151,7 +151,7 @@ public final class Faultline {
     for (int number = 1; ; number++) {
       try {
         return Files.createDirectory(parent.resolve("hunt-" + number));
-      } catch (FileAlreadyExistsException unused) {
+      } catch (FileAlreadyExistsException _) {
         // Try the next number.
       }
     }
@@ -234,7 +234,7 @@ public final class Faultline {
         });
     try {
       return report.get();
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       stop.run();
       try {
         return report.join();

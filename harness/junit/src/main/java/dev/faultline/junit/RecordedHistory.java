@@ -175,9 +175,7 @@ public final class RecordedHistory {
       long threadId = Thread.currentThread().threadId();
       synchronized (RecordedHistory.this) {
         Integer idleProcess =
-            idleProcessesByThread
-                .computeIfAbsent(threadId, unused -> new ArrayDeque<>())
-                .pollFirst();
+            idleProcessesByThread.computeIfAbsent(threadId, _ -> new ArrayDeque<>()).pollFirst();
         int process = idleProcess == null ? processCount++ : idleProcess;
         Event invocation = new Event(0, process, EventType.INVOKE, f, key, value, node, null, null);
         add(invocation);
@@ -250,7 +248,7 @@ public final class RecordedHistory {
         add(completion);
         if (completion.type() != EventType.INFO) { // After INFO it may still be running.
           idleProcessesByThread
-              .computeIfAbsent(threadId, unused -> new ArrayDeque<>())
+              .computeIfAbsent(threadId, _ -> new ArrayDeque<>())
               .addFirst(invocation.process());
         }
       }

@@ -75,7 +75,7 @@ class RecordedHistoryTest {
     var lock = new ReentrantLock();
     inThreads(
         4,
-        unused -> {
+        _ -> {
           for (int i = 0; i < 20; i++) {
             history.run("acquire", null, null, lock::lock);
             history.run("release", null, null, lock::unlock);

@@ -154,7 +154,7 @@ final class CheckBenchmark extends LabCommand {
     try {
       int unusedEvents = ObjectHistories.write(settings, file);
       if (settings.operations() < MAX_WARM_UP_OPERATIONS) {
-        CheckResult unused = check(model, HistoryReader.read(file));
+        var _ = check(model, HistoryReader.read(file));
       }
       long bytesBefore = usedBytes();
       long start = System.nanoTime();

@@ -59,7 +59,7 @@ final class CommandBenchmark extends LabCommand {
             List.of(
                 Path.of(System.getProperty("faultline.home", "."), "faultline").toString(),
                 "check"));
-    Usage unused = measure(check, "--help"); // Creates the startup cache.
+    var _ = measure(check, "--help"); // Creates the startup cache.
     if (model != null) {
       check.addAll(List.of("--consistency-model", model));
     }

@@ -239,7 +239,7 @@ public final class ConformanceBenchmark extends LabCommand {
     Path data = Files.createDirectory(log.resolveSibling("data"));
     System.exit(
         new SingleProgram("n1", launch, List.of(), ScratchPaths.unchanged(data), data, log)
-            .run(Duration.ofDays(1), unused -> {}, unused -> {})
+            .run(Duration.ofDays(1), _ -> {}, _ -> {})
             .orElse(1));
   }
 }

@@ -35,7 +35,7 @@ final class CpuTime {
       String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       return TICK.multipliedBy(Long.parseLong(fields[CUTIME]) + Long.parseLong(fields[CUTIME + 1]));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Duration.ZERO; // The process has exited, or this is not Linux.
     }
   }

@@ -85,7 +85,7 @@ final class ElleBenchmark extends LabCommand {
             SEED);
     Path file = Files.createTempFile("faultline-transactions", ".ndjson");
     try {
-      var unused = ObjectHistories.write(settings, file);
+      var _ = ObjectHistories.write(settings, file);
       out()
           .printf(
               Locale.ROOT,

@@ -75,7 +75,7 @@ final class EnduranceBenchmark extends LabCommand {
                 .with(FaultSettings.FAULTS, "none"));
     Path runs = Files.createTempDirectory("faultline-bench");
     try (RunSetup setup = RunSetup.ofCluster(scenario, runs, List.of());
-        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), _ -> {});
         ClientFactory clients = setup.request().system().clients(cluster.addresses(), TIMEOUT)) {
       out().printf("%d nodes; each column shows the maximum over all nodes%n%n", NODES);
       out().println("minutes  answers/s  heap in use  memory  descriptors  files     data");

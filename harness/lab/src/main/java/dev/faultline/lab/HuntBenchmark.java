@@ -99,7 +99,7 @@ public final class HuntBenchmark extends LabCommand {
 
   private Measurement measure(String launcher, int threads) throws IOException {
     // The launcher's first use builds the checkout and its startup cache.
-    var unused = new ExternalCommand(List.of(launcher, "--version"), TIMEOUT).run();
+    var _ = new ExternalCommand(List.of(launcher, "--version"), TIMEOUT).run();
     Path directory = Files.createTempDirectory("faultline-bench");
     try {
       List<String> command =

@@ -71,7 +71,7 @@ final class HuntScorer implements MeteredHunt.Observer, Closeable {
         ObservedRun run =
             runs.computeIfAbsent(
                 path,
-                unused ->
+                _ ->
                     new ObservedRun(
                         path, bugs.stream().flatMap(BenchmarkBug::logPatterns).toList()));
         read(run, now);

@@ -119,7 +119,7 @@ public final class LinuxBenchmark extends LabCommand {
 
   private static String runAndFormatCpuTime(String command) throws IOException {
     long before = childCpuNanos();
-    var unused = new ExternalCommand(List.of("sh", "-c", command), Duration.ofHours(1)).run();
+    var _ = new ExternalCommand(List.of("sh", "-c", command), Duration.ofHours(1)).run();
     return "%.2f s".formatted((childCpuNanos() - before) / 1e9);
   }
 

@@ -89,7 +89,7 @@ record MeteredHunt(HuntRecord record, Duration cpuTime) {
     if (Files.exists(huntFile)) {
       saved = HuntFile.read(directory).record();
     }
-    var unused = observer.observe(saved, cpuUsed);
+    var _ = observer.observe(saved, cpuUsed);
     return new MeteredHunt(saved, cpuUsed);
   }
 

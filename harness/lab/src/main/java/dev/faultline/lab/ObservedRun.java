@@ -61,7 +61,7 @@ final class ObservedRun implements Closeable {
                   .toList();
         }
       }
-    } catch (NoSuchFileException | StoredResultsException unused) {
+    } catch (NoSuchFileException | StoredResultsException _) {
       // The file is not complete yet, or has just been deleted.
     }
     for (Log log : logs.values()) {
@@ -90,7 +90,7 @@ final class ObservedRun implements Closeable {
         }
       }
       return !Files.exists(directory.path());
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       return true;
     }
   }

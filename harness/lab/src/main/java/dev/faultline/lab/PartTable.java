@@ -33,7 +33,7 @@ final class PartTable {
     for (String part : runs.stream().flatMap(run -> parts(run).stream()).distinct().toList()) {
       List<RunIndex.Line> withPart =
           runs.stream().filter(run -> parts(run).contains(part)).toList();
-      Totals totals = byPart.computeIfAbsent(part, unused -> new Totals());
+      Totals totals = byPart.computeIfAbsent(part, _ -> new Totals());
       totals.runs += withPart.size();
       for (BenchmarkBug bug : bugs) {
         long failures = failures(runs, bug);

@@ -156,7 +156,7 @@ final class ServerBenchmark extends LabCommand {
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
     try (RunSetup setup = RunSetup.ofCluster(scenario, runsDirectory, List.of());
-        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), _ -> {});
         ClientFactory clients = setup.request().system().clients(cluster.addresses(), TIMEOUT);
         ServerTrial trial = new ServerTrial(load, cluster.nodes(), clients)) {
       Measurement cold = trial.measure(Duration.ofSeconds(seconds));
@@ -235,7 +235,7 @@ final class ServerBenchmark extends LabCommand {
       clients
           .get(clientIndex)
           .invoke(load.operation(operations.incrementAndGet()))
-          .whenComplete((outcome, unused) -> {
+          .whenComplete((outcome, _) -> {
             if (outcome instanceof Outcome.Ok) {
               latencies.recordValue(System.nanoTime() - start);
             }

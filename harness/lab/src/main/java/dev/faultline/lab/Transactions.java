@@ -83,7 +83,7 @@ final class Transactions implements SimulatedObject {
     this.tornAt = tornAt;
     this.workload = workload;
     this.isolation = isolation;
-    Arrays.setAll(activeKeys, unused -> new Key(nextKey++));
+    Arrays.setAll(activeKeys, _ -> new Key(nextKey++));
   }
 
   @Override

@@ -45,7 +45,7 @@ class BlockedEventLoopIT {
         GivenOptions.NONE.with(ClusterSettings.CLUSTER, cluster).with(ClusterSettings.NODES, "1");
     try (RunSetup setup = RunSetup.of(Scenario.resolve(options), directory, List.of())) {
       Run run = new Run(setup.request(), blocking);
-      var unused = blocked.thenRunAsync(run::interrupt);
+      var _ = blocked.thenRunAsync(run::interrupt);
 
       RunReport report = run.execute();
 

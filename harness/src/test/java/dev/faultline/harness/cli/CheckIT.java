@@ -32,7 +32,7 @@ class CheckIT {
     try {
       await().atMost(PATIENCE).until(() -> !check.isAlive() || !copies().isEmpty());
       // Process.destroy would close what the process still has to say.
-      boolean unused = check.toHandle().destroy();
+      var _ = check.toHandle().destroy();
       String err = new String(check.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(err).endsWith("interrupted; no verdict on -" + System.lineSeparator());
       assertThat(check.waitFor()).isEqualTo(128 + 15);

@@ -148,7 +148,7 @@ final class CommandLinePage {
         if (first == null) {
           definitions.put(term, description);
         } else {
-          repeated.computeIfAbsent(link(first), unused -> new ArrayList<>()).add(term);
+          repeated.computeIfAbsent(link(first), _ -> new ArrayList<>()).add(term);
         }
       }
       if (!definitions.isEmpty()) {

@@ -68,7 +68,7 @@ class ComposeSetupTest {
             "  queue: {image: cache, ports: ['6379']}",
             "  migrate: {image: app, command: migrate, depends_on: [data]}",
             "  admin: {image: adminer, ports: ['8080'], depends_on: [data]}")
-        .filter(unused -> random.nextBoolean())
+        .filter(_ -> random.nextBoolean())
         .forEach(services::add);
     Collections.shuffle(services, random);
     Files.writeString(
@@ -76,8 +76,7 @@ class ComposeSetupTest {
     Files.writeString(project.resolve(".env"), "POSTGRES_PASSWORD=" + PASSWORD);
 
     Path file = Files.createDirectory(project.resolve("chaos")).resolve("system.yaml");
-    String text =
-        ComposeSetup.find(project).orElseThrow().systemFile(file, this::image, unused -> {});
+    String text = ComposeSetup.find(project).orElseThrow().systemFile(file, this::image, _ -> {});
     ComposeFile read = ComposeFile.read(Files.writeString(file, text), List.of());
 
     String entry = hasProxy ? "front" : "web";
@@ -96,7 +95,7 @@ class ComposeSetupTest {
     Files.writeString(project.resolve("compose.yaml"), "services: {a: {image: app}}");
     Files.writeString(project.resolve("compose.override.yml"), "x-faultline: {api: etcd-v3}");
     ComposeSetup setup = ComposeSetup.find(project).orElseThrow();
-    assertThat(setup.systemFile(project.resolve("chaos/system.yaml"), this::image, unused -> {}))
+    assertThat(setup.systemFile(project.resolve("chaos/system.yaml"), this::image, _ -> {}))
         .contains("['../compose.yaml', '../compose.override.yml']")
         .doesNotContain("operations");
     assertThat(setup.buildCommand(project))

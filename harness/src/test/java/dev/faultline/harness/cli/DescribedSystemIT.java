@@ -149,9 +149,9 @@ class DescribedSystemIT {
 
   private static boolean engineAnswers() {
     try {
-      var unused = Engine.connect();
+      var _ = Engine.connect();
       return true;
-    } catch (EnvironmentException unused) {
+    } catch (EnvironmentException _) {
       return false;
     }
   }

@@ -35,7 +35,7 @@ class DocumentedSystemIT {
   @Test
   @Tag("scheduled")
   void testCommandsTakeThePlaceOfClients() throws Exception {
-    var unused = DocumentedProject.of("how-to/http.md", "web", project);
+    var _ = DocumentedProject.of("how-to/http.md", "web", project);
     DocumentedProject page = DocumentedProject.of("how-to/test-commands.md", "tests", project);
     assertThat(page.files())
         .containsExactly(

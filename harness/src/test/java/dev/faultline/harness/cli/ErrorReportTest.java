@@ -58,7 +58,7 @@ class ErrorReportTest {
             () ->
                 HistoryReader.scan(
                     history,
-                    (unused, unused2, unused3) -> {
+                    (_, unused2, unused3) -> {
                       throw new OutOfMemoryError();
                     }));
     assertThat(ErrorReport.userMessage(tooLarge))

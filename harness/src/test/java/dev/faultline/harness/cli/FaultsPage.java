@@ -199,7 +199,7 @@ final class FaultsPage {
                         ? "yes"
                         : "no")
                 .toList();
-        alike.computeIfAbsent(cells, unused -> new ArrayList<>()).add(variant);
+        alike.computeIfAbsent(cells, _ -> new ArrayList<>()).add(variant);
       }
       alike.forEach((cells, variants) -> {
         String label =

@@ -222,8 +222,7 @@ class GeneratedCoarseTimesTest {
         assertThat(event.lookingAt()).as("%s", line).isTrue();
         long time = Long.parseLong(event.group(1)) / tickNanos * tickNanos;
         linesByTimeAndProcess
-            .computeIfAbsent(
-                "%020d%s".formatted(time, event.group(2)), unused -> new StringBuilder())
+            .computeIfAbsent("%020d%s".formatted(time, event.group(2)), _ -> new StringBuilder())
             .append(event.replaceFirst("{\"time\":" + time + ",\"process\":$2"))
             .append('\n');
       }

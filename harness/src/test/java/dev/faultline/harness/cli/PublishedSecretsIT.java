@@ -486,7 +486,7 @@ class PublishedSecretsIT {
               ? "WORD"
               : sourceByPiece.get(text.substring(i, i + PIECE_LENGTH));
       if (source != null) {
-        leaks.computeIfAbsent(place, unused -> new TreeSet<>()).add(source);
+        leaks.computeIfAbsent(place, _ -> new TreeSet<>()).add(source);
       }
     }
   }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -161,7 +162,7 @@ class RepeatedRunsTest {
         all.filter(line -> !tellsWhatItCost(line)).forEach(lines::add);
       }
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   /** Such lines of {@code results.json} are about the machine. */

@@ -50,7 +50,7 @@ class ScenarioOptionsTest {
   private static List<String> again(@Nullable Path file, String... options) {
     CommandSpec command = CommandSpec.create().name("run");
     ScenarioOptions.addTo(command, List.of());
-    var unused = new CommandLine(command).parseArgs(options);
+    var _ = new CommandLine(command).parseArgs(options);
     return new ScenarioSource(ScenarioOptions.commandLine(command), file)
         .reproduceCommands(Map.of(Scenario.SEED, "0x2a"));
   }

@@ -12,7 +12,7 @@ class SilenceTimerTest {
   @Test
   void callsBackRepeatedlyWithTheTimeSinceTheLastProgress() {
     List<Duration> calls = new CopyOnWriteArrayList<>();
-    try (SilenceTimer unused = new SilenceTimer(Duration.ofMillis(1), calls::add).start()) {
+    try (SilenceTimer _ = new SilenceTimer(Duration.ofMillis(1), calls::add).start()) {
       await().atMost(Duration.ofMinutes(1)).until(() -> calls.size() >= 3);
     }
     assertThat(calls).isSorted().doesNotHaveDuplicates();

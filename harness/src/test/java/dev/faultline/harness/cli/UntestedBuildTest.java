@@ -311,7 +311,7 @@ class UntestedBuildTest {
 
   @Test
   void twoHuntsCannotShareADirectory() throws IOException {
-    try (var unused = LockFile.tryLock(directory.resolve(".hunt.lock")).orElseThrow()) {
+    try (var _ = LockFile.tryLock(directory.resolve(".hunt.lock")).orElseThrow()) {
       Ran ran = start(HUNT);
 
       assertThat(ran.status()).isEqualTo(4);

@@ -411,7 +411,7 @@ class NodeDiskIT {
             .start(() -> {
               try {
                 write("log", "first", 0, true);
-              } catch (IOException unused) {
+              } catch (IOException _) {
                 // Its content is looked at below.
               }
             });

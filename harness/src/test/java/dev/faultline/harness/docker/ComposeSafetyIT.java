@@ -182,7 +182,7 @@ class ComposeSafetyIT {
   @Test
   void theSweeperRemovesTheCopiesOfACrashedRun() throws Exception {
     write("data/seed", "seed");
-    try (var unused = create(ONE_SERVICE.formatted(""))) {
+    try (var _ = create(ONE_SERVICE.formatted(""))) {
       assertThat(engine.volumes(ledger.id())).hasSize(1);
       new DockerSweeper().sweep(List.of(ledger.id()));
       assertThat(engine.volumes(ledger.id())).isEmpty();
@@ -193,7 +193,7 @@ class ComposeSafetyIT {
   @Test
   void aRunWithTheIdOfALiveRunLeavesThatRunAlone() throws Exception {
     String file = ONE_SERVICE.formatted("");
-    try (var unused = create(file)) {
+    try (var _ = create(file)) {
       int containers = engine.containers(ledger.id()).size();
       assertThatThrownBy(() -> create(file)).isInstanceOf(EnvironmentException.class);
       assertThat(engine.containers(ledger.id())).hasSize(containers);

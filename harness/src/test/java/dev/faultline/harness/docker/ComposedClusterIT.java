@@ -150,7 +150,7 @@ class ComposedClusterIT {
     try {
       join(cluster.checkHealth(node));
       return true;
-    } catch (CompletionException unused) {
+    } catch (CompletionException _) {
       return false;
     }
   }

@@ -58,7 +58,7 @@ public final class EngineFront implements AutoCloseable {
         Thread.ofVirtual().start(() -> pump(caller, engine));
         Thread.ofVirtual().start(() -> pump(engine, caller));
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // It is closed.
     }
   }
@@ -74,7 +74,7 @@ public final class EngineFront implements AutoCloseable {
         }
       }
       to.shutdownOutput();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       closeQuietly(from);
       closeQuietly(to);
     }
@@ -83,7 +83,7 @@ public final class EngineFront implements AutoCloseable {
   private static void closeQuietly(SocketChannel channel) {
     try {
       channel.close();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // It is gone either way.
     }
   }

@@ -46,12 +46,12 @@ public @interface NeedsDocker {
       }
       hasImages = true;
       try (var lock = FileChannel.open(Path.of("target", "images.lock"), CREATE, WRITE);
-          var unused = lock.lock()) {
+          var _ = lock.lock()) {
         Images images = new Images(new EngineImages(engine.client(), unused2 -> {}), unused3 -> {});
         images.ensure(Pod.IMAGE, Optional.of(Pod.IMAGE_RECIPE));
         images.ensure("faultline/etcd:latest", Optional.of("etcd"));
         images.ensure("faultline/raft-server:latest", Optional.of("raft"));
-      } catch (IOException | EnvironmentException unused) {
+      } catch (IOException | EnvironmentException _) {
         // A test that lacks an image tells what is wrong.
       }
     }

@@ -120,7 +120,7 @@ final class RealCluster implements AutoCloseable {
   Optional<NodeStatus> status(String node) {
     try {
       return Optional.of(join(cluster.status(node)));
-    } catch (CompletionException unused) {
+    } catch (CompletionException _) {
       return Optional.empty();
     }
   }
@@ -189,7 +189,7 @@ final class RealCluster implements AutoCloseable {
     try {
       join(cluster.probe(link, 0));
       return true;
-    } catch (CompletionException unused) {
+    } catch (CompletionException _) {
       return false;
     }
   }
@@ -203,7 +203,7 @@ final class RealCluster implements AutoCloseable {
                 .toCompletableFuture()
                 .copy()
                 .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((roundTrip, unused) -> roundTrip == null))
+                .handle((roundTrip, _) -> roundTrip == null))
         .toList()
         .stream()
         .allMatch(CompletableFuture::join);

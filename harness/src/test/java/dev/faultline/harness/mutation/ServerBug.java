@@ -176,7 +176,7 @@ enum ServerBug implements Change {
             : RangeRequest.SortTarget.KEY;
     if (request.getSortTarget() != target
         || request.getSortOrder() == RangeRequest.SortOrder.DESCEND) {
-      return Comparator.comparingInt(unused -> 0);
+      return Comparator.comparingInt(_ -> 0);
     }
     return switch (this) {
       case SORTS_IGNORING_CASE -> comparing(kv -> latin1(kv.getKey()).toLowerCase(Locale.ROOT));

@@ -68,7 +68,7 @@ class BadDisksIT {
                     FaultSettings.FAULTS,
                     "disk")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), _ -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       long written = 0;
       for (String fault : List.of("slow", "full", "error", "lost-writes")) {

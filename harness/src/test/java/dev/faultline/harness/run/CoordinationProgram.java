@@ -75,11 +75,11 @@ final class CoordinationProgram {
             etcd -> etcd.getLockClient().lock(bytes("lock"), first),
             it -> "locked " + text(it.getKey()));
     // Waits in vain, and leaves the line.
-    ask(etcd -> etcd.getLockClient().lock(bytes("lock"), second), unused -> "locked too");
+    ask(etcd -> etcd.getLockClient().lock(bytes("lock"), second), _ -> "locked too");
     while (list().getKvs().size() > 1) {
       seen.removeLast(); // Word that nobody waits any more may be on its way.
     }
-    ask(etcd -> etcd.getLockClient().unlock(lock.getKey()), unused -> "unlocked");
+    ask(etcd -> etcd.getLockClient().unlock(lock.getKey()), _ -> "unlocked");
     PutOption held = PutOption.builder().withLeaseId(second).build();
     for (int i = 0; i < 2; i++) {
       txn(CmpTarget.createRevision(0), Op.put(bytes("x"), bytes("1"), held));
@@ -98,11 +98,11 @@ final class CoordinationProgram {
             .getLeader();
     proclaim(leader, "two");
     lead();
-    ask(etcd -> etcd.getElectionClient().resign(leader), unused -> "resigned");
+    ask(etcd -> etcd.getElectionClient().resign(leader), _ -> "resigned");
     proclaim(leader, "three");
-    ask(etcd -> etcd.getLeaseClient().revoke(first), unused -> "revoked");
-    ask(etcd -> etcd.getLeaseClient().keepAliveOnce(first), unused -> "kept");
-    ask(etcd -> etcd.getLockClient().lock(bytes("lock"), first), unused -> "locked");
+    ask(etcd -> etcd.getLeaseClient().revoke(first), _ -> "revoked");
+    ask(etcd -> etcd.getLeaseClient().keepAliveOnce(first), _ -> "kept");
+    ask(etcd -> etcd.getLockClient().lock(bytes("lock"), first), _ -> "locked");
     seen.replaceAll(text -> named(named(text, first, "A"), second, "B"));
   }
 
@@ -142,7 +142,7 @@ final class CoordinationProgram {
   }
 
   private void proclaim(LeaderKey leader, String word) {
-    ask(etcd -> etcd.getElectionClient().proclaim(leader, bytes(word)), unused -> "proclaimed");
+    ask(etcd -> etcd.getElectionClient().proclaim(leader, bytes(word)), _ -> "proclaimed");
   }
 
   private static String shown(TxnResponse txn) {
@@ -184,7 +184,7 @@ final class CoordinationProgram {
                     }));
     seen.add(
         switch (client.apply(operation)) {
-          case Outcome.Ok unused ->
+          case Outcome.Ok _ ->
               shown.apply(reply.join()) + " at " + reply.join().getHeader().getRevision();
           case Outcome.Fail(var error) -> error.message();
           case Outcome.Info(var error) -> error.code();

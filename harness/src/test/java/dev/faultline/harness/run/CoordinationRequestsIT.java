@@ -51,7 +51,7 @@ class CoordinationRequestsIT {
                     ClusterSettings.NODES, "1",
                     FaultSettings.FAULTS, "none")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), _ -> {});
         var clients = new JetcdClientFactory(cluster.addresses(), PATIENCE, null)) {
       Client client = clients.open("n1").toCompletableFuture().join();
       assertThat(

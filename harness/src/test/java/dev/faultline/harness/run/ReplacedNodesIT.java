@@ -46,7 +46,7 @@ class ReplacedNodesIT {
             GivenOptions.ofOptions(
                 Map.of(ClusterSettings.SYSTEM, system, ClusterSettings.NODES, "3")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), _ -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       await().until(() -> ask(clients, "n1", new Operation.Write("k", 7)) instanceof Outcome.Ok);
       Set<String> replaced = new HashSet<>();

@@ -44,7 +44,7 @@ class SecuredClusterIT {
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of())) {
       RunRequest request = preparation.request();
       Path keys;
-      try (InteractiveCluster cluster = InteractiveCluster.start(request, unused -> {});
+      try (InteractiveCluster cluster = InteractiveCluster.start(request, _ -> {});
           var known = request.system().clients(cluster.addresses(), PATIENCE);
           var stranger = new JetcdClientFactory(cluster.addresses(), Duration.ofSeconds(2), null)) {
         keys = RunFiles.certificatesDirectory(cluster.directory());

@@ -53,7 +53,7 @@ class LateFaultsTest {
 
     Reproduction smallest =
         new ShrinkSearch(
-                first, reproducer, new ShrinkSearch.Attempts(1, 1), limit, unused -> limit.stop())
+                first, reproducer, new ShrinkSearch.Attempts(1, 1), limit, _ -> limit.stop())
             .search();
 
     assertThat(smallest.candidate().plan().steps()).map(FaultStep::id).containsExactly("early");

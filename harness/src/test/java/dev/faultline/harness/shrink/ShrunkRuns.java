@@ -46,7 +46,7 @@ final class ShrunkRuns {
 
   /** Hunts with options as a scenario has them until something is found, and makes it small. */
   static Small hunt(Map<String, String> options, Duration time) throws Exception {
-    return hunt(options, time, unused -> true);
+    return hunt(options, time, _ -> true);
   }
 
   /** Does that with the first finding in a world that is {@code wanted}. */
@@ -95,7 +95,7 @@ final class ShrunkRuns {
     var attempts = new ShrinkSearch.Attempts(1, 16);
     return new Small(
         matcher.original().kind(),
-        new ShrinkSearch(first, reproducer, attempts, limit, unused -> {}).search());
+        new ShrinkSearch(first, reproducer, attempts, limit, _ -> {}).search());
   }
 
   private static SimulatorFaultRates world(HuntedRun run) {

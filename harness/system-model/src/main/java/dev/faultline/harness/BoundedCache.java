@@ -104,8 +104,8 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
   /** Returns whether the entry exists, and acquires it, unless the cache is read-only. */
   public boolean tryUse(String key) {
     try {
-      return acquire(key, unused -> true).isPresent();
-    } catch (IOException unused) {
+      return acquire(key, _ -> true).isPresent();
+    } catch (IOException _) {
       return Files.isDirectory(directory.resolve(key));
     }
   }
@@ -116,7 +116,7 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
       if (!tryUse(key)) {
         update.add(key, content);
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Locking or eviction is impossible, as in a cache that is shared with another user.
       if (!Files.isDirectory(directory.resolve(key))) {
         Files.move(content, directory.resolve(key), StandardCopyOption.ATOMIC_MOVE);
@@ -146,7 +146,7 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
     while (lock == null) {
       try {
         Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException unused) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted while waiting for " + directory);
       }
@@ -181,7 +181,7 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
       }
       Files.move(content, entry, StandardCopyOption.ATOMIC_MOVE);
       Path added =
-          acquire(key, unused -> true).orElseThrow(() -> new IOException("cannot lock " + entry));
+          acquire(key, _ -> true).orElseThrow(() -> new IOException("cannot lock " + entry));
       evictLeastRecentlyUsed();
       return added;
     }
@@ -259,7 +259,7 @@ public record BoundedCache(Path directory, long maxBytes, Pattern keyPattern) {
       }
       try {
         return channel.tryLock(position, 1, isShared);
-      } catch (OverlappingFileLockException unused) {
+      } catch (OverlappingFileLockException _) {
         return null;
       }
     }

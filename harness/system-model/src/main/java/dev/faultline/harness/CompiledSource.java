@@ -128,7 +128,7 @@ public record CompiledSource(Path directory, String mainClass) {
     try {
       cache.addIfAbsent(key, workDirectory);
       return cache.directory().resolve(key);
-    } catch (IOException unused) { // The cache is unavailable.
+    } catch (IOException _) { // The cache is unavailable.
       return workDirectory;
     }
   }
@@ -136,7 +136,7 @@ public record CompiledSource(Path directory, String mainClass) {
   private static Path createWorkDirectory(Path cache) throws IOException {
     try {
       return Files.createTempDirectory(Files.createDirectories(cache), ".compiled-");
-    } catch (IOException unused) { // The cache is not writable; the next run compiles again.
+    } catch (IOException _) { // The cache is not writable; the next run compiles again.
       return Files.createTempDirectory("faultline-compiled");
     }
   }

@@ -126,7 +126,7 @@ public final class ExternalCommand {
     }
     try {
       return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       stopProcessTree(process);
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
@@ -136,7 +136,7 @@ public final class ExternalCommand {
   private static boolean awaitExitUninterruptibly(Process process, Duration limit) {
     return process
         .onExit()
-        .thenApply(unused -> true)
+        .thenApply(_ -> true)
         .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
         .join();
   }
@@ -151,7 +151,7 @@ public final class ExternalCommand {
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
       // Even SIGKILL cannot end a process that is blocked on a hung file system.
-      var unused = awaitExitUninterruptibly(process, KILL_TIMEOUT);
+      var _ = awaitExitUninterruptibly(process, KILL_TIMEOUT);
     }
   }
 

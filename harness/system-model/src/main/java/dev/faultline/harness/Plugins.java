@@ -66,7 +66,7 @@ public final class Plugins {
     if (!Files.isRegularFile(jar)) {
       throw new UserError("plugin", "JAR file not found: " + jar);
     }
-    try (var unused = new ZipFile(jar.toFile())) {
+    try (var _ = new ZipFile(jar.toFile())) {
       return jar.toUri().toURL();
     } catch (MalformedURLException e) {
       throw new IllegalStateException(e);
@@ -123,9 +123,9 @@ public final class Plugins {
         throw classError(name, location, "does not implement " + type.getName());
       }
       return instantiator.instantiate(found.asSubclass(type));
-    } catch (ClassNotFoundException unused) {
+    } catch (ClassNotFoundException _) {
       throw classError(name, location, "is not on the class path; add its JAR file with --plugin");
-    } catch (NoSuchMethodException unused) {
+    } catch (NoSuchMethodException _) {
       throw classError(name, location, "has no public no-argument constructor");
     } catch (InvocationTargetException e) {
       throw classError(
@@ -150,19 +150,19 @@ public final class Plugins {
     Throwable wrapped = error instanceof LinkageError ? null : error.getCause();
     Throwable cause = wrapped == null ? error : wrapped;
     return switch (cause) {
-      case UnsupportedClassVersionError unused ->
+      case UnsupportedClassVersionError _ ->
           "it was compiled for a newer Java version, but Faultline is running on Java %s; recompile it with --release %s (%s)"
               .formatted(
                   Runtime.version().feature(), Runtime.version().feature(), cause.getMessage());
-      case NoClassDefFoundError unused when !mentionsFaultline(cause) ->
+      case NoClassDefFoundError _ when !mentionsFaultline(cause) ->
           "it needs the class "
               + cause.getMessage()
               + ", which was not found; add the JAR file that contains it to --plugin";
-      case LinkageError unused when mentionsFaultline(cause) ->
+      case LinkageError _ when mentionsFaultline(cause) ->
           "it was compiled against another version of Faultline and uses an API that this version lacks: "
               + cause.getMessage()
               + "; recompile it against this version, or run the other version";
-      case LinkageError unused when wrapped == null -> error.toString();
+      case LinkageError _ when wrapped == null -> error.toString();
       default -> error.getMessage() + (wrapped == null ? "" : ": " + wrapped);
     };
   }

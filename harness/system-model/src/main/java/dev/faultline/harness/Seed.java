@@ -33,7 +33,7 @@ public record Seed(long value) {
           digits.startsWith("0x")
               ? Long.parseUnsignedLong(digits.substring(2), 16)
               : Long.parseLong(digits));
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       throw new IllegalArgumentException(
           "'"
               + text

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,7 @@ public final class SparseFiles {
    */
   public static void copy(Path from, Path to) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(Files.createFile(to).toFile(), "rw")) {
-      long unused = scanNonZeroBlocks(from, out);
+      var _ = scanNonZeroBlocks(from, out);
       out.setLength(Files.size(from));
     }
   }
@@ -109,7 +110,7 @@ public final class SparseFiles {
     int fd;
     try {
       fd = LibC.INSTANCE.open(file.toString(), O_RDONLY | O_CLOEXEC);
-    } catch (LinkageError unused) {
+    } catch (LinkageError _) {
       return entireFile; // JNA cannot load its native library, as on a noexec file system.
     }
     if (fd < 0) {
@@ -122,9 +123,11 @@ public final class SparseFiles {
         end = LibC.INSTANCE.lseek(fd, start, SEEK_HOLE);
         found.add(new Extent(start, end));
       }
-      return found;
+      return Collections.unmodifiableList(found);
     } catch (LastErrorException e) {
-      return e.getErrorCode() == ENXIO ? found : entireFile; // ENXIO means that no data follows.
+      return e.getErrorCode() == ENXIO
+          ? Collections.unmodifiableList(found)
+          : entireFile; // ENXIO means that no data follows.
     } finally {
       LibC.INSTANCE.close(fd);
     }

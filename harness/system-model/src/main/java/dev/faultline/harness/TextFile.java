@@ -70,7 +70,7 @@ public final class TextFile {
     try {
       String text = decoder.decode(bytes).toString();
       return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-    } catch (CharacterCodingException unused) {
+    } catch (CharacterCodingException _) {
       throw new UnreadableException(
           "%s is not valid %s: line %d contains the byte 0x%02x; save the file as UTF-8"
               .formatted(file, encoding.name(), line(bytes), bytes.get(bytes.position())));
@@ -87,7 +87,7 @@ public final class TextFile {
     if (directory != null && Files.isDirectory(directory)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
         entries.forEach(entry -> siblings.add(String.valueOf(entry.getFileName())));
-      } catch (IOException | DirectoryIteratorException unused) {
+      } catch (IOException | DirectoryIteratorException _) {
         // Make no suggestion if the directory is unreadable.
       }
     }

@@ -49,7 +49,7 @@ public record UnpackedFiles(Path cache) {
     // A read-only cache, as in a container image, cannot be locked.
     boolean isPresent =
         Files.isWritable(directory)
-            ? entries.acquire(key, unused -> true).isPresent()
+            ? entries.acquire(key, _ -> true).isPresent()
             : Files.isDirectory(directory);
     if (isPresent && damagedFiles(directory, files).isEmpty()) {
       return directory;
@@ -60,7 +60,7 @@ public record UnpackedFiles(Path cache) {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         write(root, file.getKey(), file.getValue());
       }
-      if (entries.acquire(key, unused -> true).isPresent()) {
+      if (entries.acquire(key, _ -> true).isPresent()) {
         // Other processes may be using the intact files.
         for (String name : damagedFiles(directory, files)) {
           Path target = directory.resolve(name);

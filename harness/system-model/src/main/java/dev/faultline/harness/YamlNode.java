@@ -134,7 +134,7 @@ public sealed interface YamlNode {
 
     /** Returns the list of scalars under {@code key}. A single scalar counts as a list of one. */
     public List<Text> list(String key) {
-      if (!(value(key).orElse(null) instanceof Items(String unused, List<YamlNode> items))) {
+      if (!(value(key).orElse(null) instanceof Items(String _, List<YamlNode> items))) {
         return text(key).stream().toList();
       }
       return items.stream().map(item -> requireScalar(key, item)).toList();

@@ -238,11 +238,11 @@ public enum StandardFault implements FaultKind {
             switch (variant) {
               case PartitionShape shape -> shape.requiredCapability(nodes);
               case ClockShape shape -> shape.requiredCapability();
-              case Target unused -> capability;
+              case Target _ -> capability;
               case DiskShape shape -> shape.requiredCapability();
-              case UpgradeShape unused -> capability;
+              case UpgradeShape _ -> capability;
               case CorruptionShape shape -> shape.requiredCapability();
-              case FailpointShape unused -> capability;
+              case FailpointShape _ -> capability;
             });
     if (variant.needsLeader()) {
       needed.add(Capability.LEADER);

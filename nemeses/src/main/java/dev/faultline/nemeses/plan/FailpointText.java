@@ -74,7 +74,7 @@ public record FailpointText(
         case "leaving" -> state = Optional.of(CrashState.parse(nextValue(token, tokens)));
         case "then" -> {
           String name = nextValue(token, tokens);
-          check = CrashCheck.Kind.fromLabel(name).map(unused -> CrashCheck.parse(name));
+          check = CrashCheck.Kind.fromLabel(name).map(_ -> CrashCheck.parse(name));
           followUp = check.isPresent() ? Optional.empty() : Optional.of(FollowUp.parse(name));
         }
         case CrashCheck.IN_RECOVERY, CrashCheck.BARE_MAJORITY -> {

@@ -254,7 +254,7 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   private void checkMemberRequest(FaultStep step) {
-    if (step.trigger() instanceof Trigger.After(Trigger.MemberRequested event, Duration unused)
+    if (step.trigger() instanceof Trigger.After(Trigger.MemberRequested event, Duration _)
         && steps.stream()
             .noneMatch(other ->
                 other.id().equals(event.step()) && other.fault().kind() == StandardFault.MEMBER)) {

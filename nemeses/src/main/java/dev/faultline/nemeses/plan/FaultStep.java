@@ -59,8 +59,8 @@ public record FaultStep(
       case Trigger.FaultStopped(String step) -> Optional.of(step);
       case Trigger.MemberRequested requested -> Optional.of(requested.step());
       case Trigger.Observed observed -> Optional.ofNullable(observed.step());
-      case Trigger.LeaderChanged unused -> Optional.empty();
-      case Trigger.NodeRestarted unused -> Optional.empty();
+      case Trigger.LeaderChanged _ -> Optional.empty();
+      case Trigger.NodeRestarted _ -> Optional.empty();
     };
   }
 

@@ -55,7 +55,7 @@ public enum FollowUp implements Labelled {
             Duration.ZERO);
     SequenceSteps steps = new SequenceSteps(settings, random);
     steps.begin(step + "-" + label());
-    var unused = add(new TargetOf(step), steps, settings, random);
+    var _ = add(new TargetOf(step), steps, settings, random);
     return steps.toList();
   }
 

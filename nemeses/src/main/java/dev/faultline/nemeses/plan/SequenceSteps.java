@@ -64,7 +64,7 @@ final class SequenceSteps {
   }
 
   void endAt(TargetOf step, EndCondition condition) {
-    stepsById.computeIfPresent(step.step(), (unused, added) -> added.withEnd(condition));
+    stepsById.computeIfPresent(step.step(), (_, added) -> added.withEnd(condition));
   }
 
   void endAt(TargetOf step, ProtocolEvent event) {

@@ -107,7 +107,7 @@ record SerializedStep(
   private static SerializedTrigger serializeTrigger(Trigger.Event event, Duration delay) {
     String delayText = HumanDuration.format(delay);
     return switch (event) {
-      case Trigger.LeaderChanged unused ->
+      case Trigger.LeaderChanged _ ->
           new SerializedTrigger("leader-changed", null, null, delayText, null);
       case Trigger.FaultStarted(String step) ->
           new SerializedTrigger("fault-started", step, null, delayText, null);

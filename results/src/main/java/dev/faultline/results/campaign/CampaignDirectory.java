@@ -132,7 +132,7 @@ public record CampaignDirectory(Path path) {
    */
   public static List<StoredCampaign> earlierCampaigns(Campaign campaign, Path base)
       throws IOException {
-    return earlierCampaigns(campaign, readAll(base, unused -> {}));
+    return earlierCampaigns(campaign, readAll(base, _ -> {}));
   }
 
   /**

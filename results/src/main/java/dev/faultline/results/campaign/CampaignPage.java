@@ -89,7 +89,7 @@ final class CampaignPage {
     campaign
         .shardCells()
         .forEach(cell ->
-            systems.computeIfAbsent(cell.describeSystem(), unused -> new ArrayList<>()).add(cell));
+            systems.computeIfAbsent(cell.describeSystem(), _ -> new ArrayList<>()).add(cell));
     if (systems.size() < 2) {
       return;
     }

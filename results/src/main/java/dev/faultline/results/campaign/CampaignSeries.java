@@ -125,7 +125,7 @@ public final class CampaignSeries {
                     observations(each, systemsByFile, renamed),
                     each.campaign().accepted())
                 .ledger();
-      } catch (StoredResultsException unused) {
+      } catch (StoredResultsException _) {
         // Its findings are then reported as new.
       }
     }

@@ -58,7 +58,7 @@ public final class CampaignText {
     boolean hasOtherGap =
         verdict(campaign).equals("UNKNOWN") && campaign.untestedConfigurations().isEmpty();
     return describeRuns(campaign)
-        + campaign.describeGap().filter(unused -> hasOtherGap).map(", but "::concat).orElse("")
+        + campaign.describeGap().filter(_ -> hasOtherGap).map(", but "::concat).orElse("")
         + nameSkipped(campaign);
   }
 
@@ -89,8 +89,8 @@ public final class CampaignText {
   /** Returns a sentence for each group of configurations that were skipped for one reason. */
   static List<String> describeSkipped(List<SkippedConfiguration> skipped) {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
-    skipped.forEach(each ->
-        byReason.computeIfAbsent(reason(each), unused -> new ArrayList<>()).add(each.name()));
+    skipped.forEach(
+        each -> byReason.computeIfAbsent(reason(each), _ -> new ArrayList<>()).add(each.name()));
     return byReason.entrySet().stream()
         .map(group -> configurations(group.getValue()) + ": " + group.getKey())
         .toList();
@@ -222,7 +222,7 @@ public final class CampaignText {
         .map(RunOutcome::headline)
         .forEach(reason ->
             reasons.merge(
-                firstReasons.computeIfAbsent(MessageMask.apply(reason), unused -> reason),
+                firstReasons.computeIfAbsent(MessageMask.apply(reason), _ -> reason),
                 1,
                 Integer::sum));
     return reasons;

@@ -78,7 +78,7 @@ public record AnswerText(AnswerComparison answers) {
             byExample
                 .computeIfAbsent(
                     List.of(each.system(), each.requests(), each.answered()),
-                    unused -> new ArrayList<>())
+                    _ -> new ArrayList<>())
                 .add(each));
     List<String> lines = new ArrayList<>();
     int examples = 0;

@@ -57,7 +57,7 @@ public final class MetricsCollector {
       values.put(sample.group(1), Double.valueOf(sample.group(2)));
     }
     synchronized (scrapes) {
-      scrapes.computeIfAbsent(node, unused -> new TreeMap<>()).put(timeNanos, values);
+      scrapes.computeIfAbsent(node, _ -> new TreeMap<>()).put(timeNanos, values);
     }
   }
 

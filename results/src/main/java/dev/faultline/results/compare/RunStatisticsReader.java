@@ -81,7 +81,7 @@ final class RunStatisticsReader {
         appliedIntervals.add(start, end);
         if (window.effect() == Effect.EFFECTIVE) {
           effectiveIntervals
-              .computeIfAbsent(window.fault(), unused -> new IntervalSet())
+              .computeIfAbsent(window.fault(), _ -> new IntervalSet())
               .add(start, end);
         }
       }

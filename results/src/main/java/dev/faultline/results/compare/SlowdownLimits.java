@@ -111,7 +111,7 @@ public record SlowdownLimits(Map<String, Double> maxFactors) {
     double factor;
     try {
       factor = Double.parseDouble(factorText);
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       factor = 0;
     }
     if (!(factor >= Slowdown.MIN_REPORTED_FACTOR) || Double.isInfinite(factor)) {

@@ -92,7 +92,7 @@ public record SystemComparison(
     }
     SequencedMap<String, List<ComparedRun>> runsBySystem = new LinkedHashMap<>();
     runs.forEach(
-        run -> runsBySystem.computeIfAbsent(run.system(), unused -> new ArrayList<>()).add(run));
+        run -> runsBySystem.computeIfAbsent(run.system(), _ -> new ArrayList<>()).add(run));
     OverloadedRoundFilter roundFilter = new OverloadedRoundFilter(runs);
     List<SystemStatistics> systems =
         runsBySystem.entrySet().stream()

@@ -104,7 +104,7 @@ final class SystemStatisticsReader {
         .flatMap(run -> run.checks().stream())
         .forEach(check ->
             verdicts
-                .computeIfAbsent(check.checker(), unused -> new LinkedHashMap<>())
+                .computeIfAbsent(check.checker(), _ -> new LinkedHashMap<>())
                 .merge(check.verdict().word(), 1, Integer::sum));
     return verdicts.entrySet().stream()
         .map(check -> new CheckRow(check.getKey(), check.getValue()))

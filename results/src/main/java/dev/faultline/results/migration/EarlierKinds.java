@@ -6,6 +6,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.results.text.MessageMask;
 import dev.faultline.results.text.ResourceText;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,7 @@ public final class EarlierKinds {
                   + alternative
                   + pattern.substring(choice.end())));
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /**

@@ -33,7 +33,7 @@ public final class FormerNames {
   /** Records that {@code current} replaces {@code former}, and all that it has replaced. */
   public static void add(String former, String current) {
     if (!former.equals(current) && !current.equals(CURRENT_BY_FORMER.put(former, current))) {
-      CURRENT_BY_FORMER.replaceAll((unused, name) -> name.equals(former) ? current : name);
+      CURRENT_BY_FORMER.replaceAll((_, name) -> name.equals(former) ? current : name);
     }
   }
 

@@ -117,7 +117,7 @@ public final class ComparePage {
             comparison.answers());
     String fallbackText = String.join("\n", report.sentences());
     OutputFile.of(file, OutputKind.RUN_FILE)
-        .write(new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {})::writeTo);
+        .write(new PageFile("Comparison", fallbackText, SCRIPTS, data, _ -> {})::writeTo);
   }
 
   /**

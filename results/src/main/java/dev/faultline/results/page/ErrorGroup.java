@@ -45,7 +45,7 @@ record ErrorGroup(
       OperationError error = history.process(i) == Event.NEMESIS ? null : history.error(i);
       if (error != null) {
         List<Object> kind = List.of(error.code(), history.type(i), error.definite());
-        eventsByGroup.computeIfAbsent(kind, unused -> new ArrayList<>()).add(i);
+        eventsByGroup.computeIfAbsent(kind, _ -> new ArrayList<>()).add(i);
       }
     }
     return eventsByGroup.values().stream()

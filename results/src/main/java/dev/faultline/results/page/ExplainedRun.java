@@ -42,7 +42,7 @@ record ExplainedRun(@Nullable Explanation explanation, List<Message> messages) {
               .limit(MAX_MESSAGES)
               .sorted(Comparator.comparingInt(Message::id))
               .toList());
-    } catch (StoredResultsException unused) {
+    } catch (StoredResultsException _) {
       return NONE;
     }
   }

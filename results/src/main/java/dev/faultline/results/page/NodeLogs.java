@@ -186,7 +186,7 @@ public record NodeLogs(Path directory, WallClockAnchor clock) {
                 .map(member -> " " + member.getKey() + "=" + JsonWriter.toString(member.getValue()))
                 .collect(Collectors.joining());
       }
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       // It only looked like JSON.
     }
     return line;

@@ -76,7 +76,7 @@ final class OperationColumns implements PageFile.Columns {
     private final Map<String, Integer> indexes = new LinkedHashMap<>(Map.of("", 0));
 
     int indexOf(@Nullable String value) {
-      return value == null ? 0 : indexes.computeIfAbsent(value, unused -> indexes.size());
+      return value == null ? 0 : indexes.computeIfAbsent(value, _ -> indexes.size());
     }
 
     List<String> values() {

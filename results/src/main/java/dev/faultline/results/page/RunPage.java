@@ -156,7 +156,7 @@ public final class RunPage {
             logs.isEmpty(),
             headline,
             run.advice(),
-            logs.filter(unused -> history.hasTimes())
+            logs.filter(_ -> history.hasTimes())
                 .map(nodeLogs ->
                     ChronoUnit.MICROS.between(Instant.EPOCH, nodeLogs.clock().wallAt(0)))
                 .orElse(null),

@@ -180,7 +180,7 @@ public final class Assessment {
         entry
             .baseline()
             .increase(rates(signature, /* countsAmbiguous= */ false))
-            .filter(unused -> !entry.firstBad().build().equals(night.build()));
+            .filter(_ -> !entry.firstBad().build().equals(night.build()));
     String raiseId = entry.baseline().raiseId(signature);
     Baseline baseline = entry.baseline();
     if (accepted.containsKey(raiseId)) {
@@ -373,8 +373,7 @@ public final class Assessment {
     for (Failure each : observations.failures) {
       if (signature.explains(each.signature().with(each.original()))
           && (countsAmbiguous || !isAmbiguous(each, signature))) {
-        rates.computeIfPresent(
-            each.stratum(), (unused, rate) -> rate.plus(new Rate(each.runs(), 0)));
+        rates.computeIfPresent(each.stratum(), (_, rate) -> rate.plus(new Rate(each.runs(), 0)));
       }
     }
     return rates;

@@ -48,7 +48,7 @@ final class Grouping {
     for (int i = 0; i < failures.size(); i++) {
       List<Signature> present = candidates.get(i).stream().filter(groups::containsKey).toList();
       for (Signature finding : present.isEmpty() ? candidates.get(i).subList(0, 1) : present) {
-        groups.computeIfAbsent(finding, unused -> new ArrayList<>()).add(failures.get(i));
+        groups.computeIfAbsent(finding, _ -> new ArrayList<>()).add(failures.get(i));
       }
     }
     return groups;

@@ -99,7 +99,7 @@ public record Harm(String key, String title, boolean namesCause) {
         harm = main;
       }
       groups
-          .computeIfAbsent(harm.orElseGet(() -> of(symptom)), unused -> new ArrayList<>())
+          .computeIfAbsent(harm.orElseGet(() -> of(symptom)), _ -> new ArrayList<>())
           .add(symptom);
     }
     return groups;

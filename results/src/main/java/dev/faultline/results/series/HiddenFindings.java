@@ -203,7 +203,7 @@ final class HiddenFindings {
         suspect
             .extra
             .names()
-            .forEach(kind -> shares.computeIfAbsent(kind, unused -> share(finding, kind)));
+            .forEach(kind -> shares.computeIfAbsent(kind, _ -> share(finding, kind)));
       }
       proven(suspect).names().stream()
           .filter(kind -> !isNewNeed(finding, kind))

@@ -63,7 +63,7 @@ public record Identity(String system, String workload, FindingKind kind) {
         names(name -> FindingKinds.named(kind.checker(), name).equals(kind))
             .anyMatch(acceptedIds::contains);
     return acceptedAs(acceptedIds)
-        .filter(unused -> !isPrecise)
+        .filter(_ -> !isPrecise)
         .map(broad ->
             "%s can accept unrelated findings; use %s for '%s'"
                 .formatted(broad, shortName(), kind.title()));
@@ -87,7 +87,7 @@ public record Identity(String system, String workload, FindingKind kind) {
 
   /** Returns the short name, followed by those that earlier releases used. */
   public List<String> names() {
-    return names(unused -> true).distinct().toList();
+    return names(_ -> true).distinct().toList();
   }
 
   /**

@@ -140,7 +140,7 @@ public final class Observations {
 
   /** Includes the {@link #comparisonRuns}. */
   public int retestRuns() {
-    return comparisonRuns(unused -> true) + retests.values().stream().mapToInt(Retests::runs).sum();
+    return comparisonRuns(_ -> true) + retests.values().stream().mapToInt(Retests::runs).sum();
   }
 
   Retests retestsOf(Signature finding) {

@@ -92,7 +92,7 @@ public record SeriesFinding(
 
   Optional<String> explainCommand(Path night) {
     return directoryIn(night)
-        .filter(unused -> !signature.harm().comparesAnswers())
+        .filter(_ -> !signature.harm().comparesAnswers())
         .map(run -> ShellCommand.of(List.of("explain", ShellCommand.portablePath(run))));
   }
 

@@ -3,6 +3,7 @@ package dev.faultline.results.text;
 import dev.faultline.checkers.Conjunctions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -169,7 +170,7 @@ public final class ScreenText {
     }
     List<String> lines = new ArrayList<>(fold(line, width));
     lines.addAll(wrap(CONTINUATION_INDENT, remark, width));
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   /** Returns the longest prefix of {@code text} that fits into {@code width} columns. */
@@ -211,7 +212,7 @@ public final class ScreenText {
    * omitted.
    */
   public static List<String> align(String indent, List<List<String>> rows) {
-    List<StringBuilder> lines = rows.stream().map(unused -> new StringBuilder(indent)).toList();
+    List<StringBuilder> lines = rows.stream().map(_ -> new StringBuilder(indent)).toList();
     int columns = rows.isEmpty() ? 0 : rows.getFirst().size();
     for (int i = 0; i < columns; i++) {
       int column = i;

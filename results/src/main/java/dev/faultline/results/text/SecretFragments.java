@@ -88,7 +88,7 @@ final class SecretFragments {
           for (int i = 0; i + MIN_LENGTH <= secret.length(); i++) {
             hashes.set(hash(secret, i));
             occurrencesByHash
-                .computeIfAbsent(hash(secret, i), unused -> new ArrayList<>())
+                .computeIfAbsent(hash(secret, i), _ -> new ArrayList<>())
                 .add(new Occurrence(secret, i));
           }
         });

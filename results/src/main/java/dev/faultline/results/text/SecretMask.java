@@ -160,7 +160,7 @@ public final class SecretMask {
 
   /** Returns {@code text} without secrets. It keeps its number of lines. */
   public String mask(String text) {
-    return replace(text, find(text, true), unused -> PLACEHOLDER);
+    return replace(text, find(text, true), _ -> PLACEHOLDER);
   }
 
   /** Masks consecutive lines together, because a secret may be wrapped across them. */
@@ -172,7 +172,7 @@ public final class SecretMask {
 
   /** Masks each string in a JSON text, which stays valid. */
   public String maskJson(String json) {
-    return replaceInJson(json, numberedPlaceholders(), unused -> PLACEHOLDER);
+    return replaceInJson(json, numberedPlaceholders(), _ -> PLACEHOLDER);
   }
 
   /**
@@ -198,8 +198,7 @@ public final class SecretMask {
   private static UnaryOperator<String> numberedPlaceholders() {
     Map<String, String> placeholders = new HashMap<>();
     return secret ->
-        placeholders.computeIfAbsent(
-            secret, unused -> "{secret-" + (placeholders.size() + 1) + "}");
+        placeholders.computeIfAbsent(secret, _ -> "{secret-" + (placeholders.size() + 1) + "}");
   }
 
   private String replaceInJson(
@@ -242,7 +241,7 @@ public final class SecretMask {
           .filter(at -> isCertain || followsLabel(content, at, current))
           .forEach(at -> hidden.set(at, at + secret.length()));
     }
-    return replace(content, hidden, unused -> PLACEHOLDER);
+    return replace(content, hidden, _ -> PLACEHOLDER);
   }
 
   /**

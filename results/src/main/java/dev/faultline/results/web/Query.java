@@ -17,7 +17,7 @@ record Query(Map<String, List<String>> values) {
       int equalsIndex = pair.indexOf('=');
       if (equalsIndex > 0) {
         values
-            .computeIfAbsent(urlDecode(pair.substring(0, equalsIndex)), unused -> new ArrayList<>())
+            .computeIfAbsent(urlDecode(pair.substring(0, equalsIndex)), _ -> new ArrayList<>())
             .add(urlDecode(pair.substring(equalsIndex + 1)));
       }
     }
@@ -27,7 +27,7 @@ record Query(Map<String, List<String>> values) {
   private static String urlDecode(String text) {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       return text; // Treat a stray percent sign literally.
     }
   }

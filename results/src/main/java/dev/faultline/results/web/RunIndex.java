@@ -172,7 +172,7 @@ final class RunIndex {
       return cached != null && cached.lastModified().equals(lastModified)
           ? cached
           : new CachedSummary(lastModified, Optional.of(RunSummary.read(file)));
-    } catch (IOException | StoredResultsException unused) {
+    } catch (IOException | StoredResultsException _) {
       return new CachedSummary(FileTime.fromMillis(0), Optional.empty());
     }
   }

@@ -184,7 +184,7 @@ public final class RunServer implements AutoCloseable {
       try {
         Path real = root.resolve(name.replaceAll("^/+", "")).toRealPath();
         return real.startsWith(root) ? Optional.of(real) : Optional.empty();
-      } catch (IOException | InvalidPathException unused) {
+      } catch (IOException | InvalidPathException _) {
         return Optional.empty();
       }
     }

@@ -68,8 +68,7 @@ class ShorterTimesTest {
       TimeSpread[] systems = new TimeSpread[2];
       for (int i = 0; i < 2; i++) {
         systems[i] =
-            times(
-                0, IntStream.range(0, 4).mapToLong(unused -> random.nextInt(1_000_000)).toArray());
+            times(0, IntStream.range(0, 4).mapToLong(_ -> random.nextInt(1_000_000)).toArray());
       }
       winners += test.isShorter(systems[0], systems[1]) ? 1 : 0;
       winners += test.isShorter(systems[1], systems[0]) ? 1 : 0;

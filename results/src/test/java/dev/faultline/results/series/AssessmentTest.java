@@ -131,14 +131,14 @@ class AssessmentTest {
     runs(2, 5, "kill,power-loss", LOST);
 
     assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true)
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, _ -> true)
                 .nextReplay()
                 .orElseThrow()
                 .leftOut()
                 .names())
         .containsExactly("power-loss");
     assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "a"), tonight, unused -> true)
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "a"), tonight, _ -> true)
                 .nextReplay())
         .isEmpty();
   }
@@ -190,7 +190,7 @@ class AssessmentTest {
     runs(1, 5, "pause", LOST);
 
     assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, unused -> true)
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, _ -> true)
                 .nextReplay()
                 .orElseThrow()
                 .leftOut()
@@ -250,7 +250,7 @@ class AssessmentTest {
     runs(2, 10, "kill", LOST);
     runs(2, 10, "kill,pause", LOST);
     Stream.generate(() ->
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, unused -> true)
+            new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, _ -> true)
                 .nextComparison())
         .takeWhile(Optional::isPresent)
         .map(Optional::orElseThrow)

@@ -38,10 +38,10 @@ public sealed interface MicroOperation {
   /** Reports whether this step is a read. */
   default boolean isRead() {
     return switch (this) {
-      case Read unused -> true;
-      case ReadList unused -> true;
-      case Append unused -> false;
-      case Write unused -> false;
+      case Read _ -> true;
+      case ReadList _ -> true;
+      case Append _ -> false;
+      case Write _ -> false;
     };
   }
 

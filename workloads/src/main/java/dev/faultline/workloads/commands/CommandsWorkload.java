@@ -34,7 +34,7 @@ public final class CommandsWorkload {
         name,
         description,
         List.of(),
-        unused ->
+        _ ->
             new StandardWorkload(
                 name,
                 Set.of(),

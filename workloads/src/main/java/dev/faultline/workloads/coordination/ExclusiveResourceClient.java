@@ -178,7 +178,7 @@ record ExclusiveResourceClient(
       case Outcome.Ok ok -> afterSuccess(completed, ok, random);
       case Outcome.Fail(OperationError error) when preservesState(completed.operation(), error) ->
           state;
-      case Outcome unused -> State.INITIAL;
+      case Outcome _ -> State.INITIAL;
     };
   }
 
@@ -241,9 +241,9 @@ record ExclusiveResourceClient(
   private static boolean preservesState(Operation operation, OperationError error) {
     return UNSENT_ERROR_CODES.contains(error.code())
         || switch (operation) {
-          case Operation.Write unused -> true;
-          case StoredOperation unused -> !error.code().equals(FencingChecker.REFUSED);
-          case LockOperation.Renew unused when !error.definite() -> true;
+          case Operation.Write _ -> true;
+          case StoredOperation _ -> !error.code().equals(FencingChecker.REFUSED);
+          case LockOperation.Renew _ when !error.definite() -> true;
           default -> error.code().equals(LockOperation.LOCK_HELD);
         };
   }

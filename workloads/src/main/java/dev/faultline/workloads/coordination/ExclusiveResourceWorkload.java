@@ -198,7 +198,7 @@ public final class ExclusiveResourceWorkload {
     int stallPercent = options.of(STALL_PERCENT).orElse(fenced ? FENCED_STALL_PERCENT : 0);
     return Generators.perKey(
         options.of(Option.KEYS),
-        (number, unused) ->
+        (number, _) ->
             Generators.eachProcess(
                 new ExclusiveResourceClient(
                     locks, options.of(TTL), stallPercent, LOCK_KEY + number)));
@@ -238,7 +238,7 @@ public final class ExclusiveResourceWorkload {
     Option.requireThreads(electionCount, concurrency);
     return Generators.perKey(
         electionCount,
-        (number, unused) -> {
+        (number, _) -> {
           String key = ELECTION_KEY + number;
           Generator candidates =
               Generators.eachProcess(

@@ -84,24 +84,24 @@ public sealed interface LockOperation extends Operation.Other {
   @Override
   default String f() {
     return switch (this) {
-      case Grant unused -> LockFunctions.GRANT;
-      case Renew unused -> LockFunctions.RENEW;
-      case Acquire unused -> LockFunctions.LOCK.acquire();
-      case FencedAcquire unused -> LockFunctions.FENCED_LOCK.acquire();
-      case Release unused -> LockFunctions.LOCK.release();
-      case Campaign unused -> LockFunctions.ELECTION.acquire();
-      case Proclaim unused -> LockFunctions.ELECTION.write();
-      case Resign unused -> LockFunctions.ELECTION.release();
-      case Observe unused -> LockFunctions.OBSERVE;
-      case TakeOver unused -> LockFunctions.TAKE_OVER;
+      case Grant _ -> LockFunctions.GRANT;
+      case Renew _ -> LockFunctions.RENEW;
+      case Acquire _ -> LockFunctions.LOCK.acquire();
+      case FencedAcquire _ -> LockFunctions.FENCED_LOCK.acquire();
+      case Release _ -> LockFunctions.LOCK.release();
+      case Campaign _ -> LockFunctions.ELECTION.acquire();
+      case Proclaim _ -> LockFunctions.ELECTION.write();
+      case Resign _ -> LockFunctions.ELECTION.release();
+      case Observe _ -> LockFunctions.OBSERVE;
+      case TakeOver _ -> LockFunctions.TAKE_OVER;
     };
   }
 
   @Override
   default Json value() {
     return switch (this) {
-      case Grant(String unused, long ttlSeconds) -> Json.of(ttlSeconds);
-      case Proclaim(String unused, Ownership leadership) ->
+      case Grant(String _, long ttlSeconds) -> Json.of(ttlSeconds);
+      case Proclaim(String _, Ownership leadership) ->
           Json.array(Json.of(leadership.token()), Json.of(leadership.writeCount() + 1L));
       default -> Json.NULL;
     };

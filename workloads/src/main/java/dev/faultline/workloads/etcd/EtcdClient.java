@@ -182,8 +182,7 @@ public final class EtcdClient implements Client {
     return switch (effect) {
       case Effect.Seen(Json value) ->
           new GuardedWrite(Map.of(), revision -> okAtRevision(value, revision));
-      case Effect.Refused(var error) ->
-          new GuardedWrite(Map.of(), unused -> new Outcome.Fail(error));
+      case Effect.Refused(var error) -> new GuardedWrite(Map.of(), _ -> new Outcome.Fail(error));
       case Effect.Changed(Map<String, String> puts, Json value) ->
           new GuardedWrite(puts, revision -> okAtRevision(value, revision));
     };
@@ -201,7 +200,7 @@ public final class EtcdClient implements Client {
   static Json number(String text) {
     try {
       return Json.of(Long.parseLong(text));
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       return Json.of(text);
     }
   }

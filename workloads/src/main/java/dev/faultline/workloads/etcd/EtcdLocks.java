@@ -39,11 +39,11 @@ record EtcdLocks(EtcdTransport etcd) {
 
   CompletionStage<Outcome> perform(LockOperation operation) {
     return switch (operation) {
-      case LockOperation.Grant(String unused, long ttlSeconds) ->
+      case LockOperation.Grant(String _, long ttlSeconds) ->
           etcd.call(client -> client.getLeaseClient().grant(ttlSeconds))
               .thenApply(granted ->
                   okWithMeta(granted.getTTL(), LockOperation.LEASE, Json.of(granted.getID())));
-      case LockOperation.Renew(String unused, long lease) ->
+      case LockOperation.Renew(String _, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
               .thenApply(renewed -> new Outcome.Ok(Json.of(renewed.getTTL()), null));
       case LockOperation.Acquire(String key, long lease, boolean blocking) ->
@@ -69,7 +69,7 @@ record EtcdLocks(EtcdTransport etcd) {
                       elected.getLeader().getRevision(), text(elected.getLeader().getKey())));
       case LockOperation.Proclaim(String key, Ownership leadership) ->
           proclaim(leaderKey(key, leadership), leadership.writeCount() + 1L)
-              .thenApply(unused -> new Outcome.Ok(operation.value(), null));
+              .thenApply(_ -> new Outcome.Ok(operation.value(), null));
       case LockOperation.Resign(String key, Ownership leadership) ->
           resignTwice(leaderKey(key, leadership), leadership.writeCount());
       case LockOperation.Observe(String key) ->
@@ -126,7 +126,7 @@ record EtcdLocks(EtcdTransport etcd) {
             "revoked the lease after " + failure.status() + ", which cancels the attempt",
             true);
     return etcd.call(client -> client.getLeaseClient().revoke(lease))
-        .handle((unused, revokeFailure) ->
+        .handle((_, revokeFailure) ->
             revokeFailure == null || CallFailure.of(revokeFailure).status().equals("NOT_FOUND")
                 ? new Outcome.Fail(gaveUp)
                 : new Outcome.Info(error));
@@ -184,13 +184,13 @@ record EtcdLocks(EtcdTransport etcd) {
   private CompletionStage<Outcome> release(String key, Ownership lock) {
     if (!lock.storeKey().equals(key)) {
       return etcd.call(client -> client.getLockClient().unlock(bytes(lock.storeKey())))
-          .thenApply(unused -> OK_WITHOUT_VALUE);
+          .thenApply(_ -> OK_WITHOUT_VALUE);
     }
     ByteSequence lockKey = bytes(lockKey(key));
     return etcd.transact(
             List.of(new Cmp(lockKey, Cmp.Op.EQUAL, CmpTarget.createRevision(lock.token()))),
             List.of(Op.delete(lockKey, DeleteOption.DEFAULT)))
-        .thenApply(unused -> OK_WITHOUT_VALUE);
+        .thenApply(_ -> OK_WITHOUT_VALUE);
   }
 
   /** Campaigns for leadership with the initial value 0. */
@@ -208,7 +208,7 @@ record EtcdLocks(EtcdTransport etcd) {
         lease,
         elected ->
             etcd.call(client -> client.getLeaseClient().revoke(lease))
-                .handle((unused, unused2) ->
+                .handle((_, unused2) ->
                     new Outcome.Ok(Json.of(elected.getLeader().getRevision()), null)));
   }
 
@@ -224,7 +224,7 @@ record EtcdLocks(EtcdTransport etcd) {
    */
   private CompletionStage<Outcome> resignTwice(LeaderKey leader, long lastValue) {
     CompletionStage<?> first = resign(leader);
-    var unused = proclaim(leader, lastValue);
+    var _ = proclaim(leader, lastValue);
     return resign(leader)
         .thenApply(done -> OK_WITHOUT_VALUE)
         .exceptionallyCompose(second ->

@@ -50,17 +50,17 @@ record EtcdRevisions(EtcdTransport etcd) {
       }
       case RevisionOperation.Compact(long revision) ->
           etcd.call(client -> client.getKVClient().compact(revision))
-              .handle((unused, failure) -> {
+              .handle((_, failure) -> {
                 if (failure == null || CallFailure.of(failure).status().equals("OUT_OF_RANGE")) {
                   return new Outcome.Ok(operation.value(), null);
                 }
                 throw CallFailure.of(failure);
               });
       case RevisionOperation.Register registration -> registerWithNewLease(registration);
-      case RevisionOperation.Renew(String unused, long lease) ->
+      case RevisionOperation.Renew(String _, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
               .thenApply(renewed -> new Outcome.Ok(operation.value(), null));
-      case RevisionOperation.Leave(String unused, long lease) ->
+      case RevisionOperation.Leave(String _, long lease) ->
           etcd.call(client -> client.getLeaseClient().revoke(lease))
               .thenApply(
                   revoked -> okAtRevision(operation.value(), revoked.getHeader().getRevision()));

@@ -49,7 +49,7 @@ public interface EtcdTransport {
    * this transport has such streams. Completes with the second response.
    */
   default CompletionStage<Message> sendTwice(Message renewal) {
-    return send(renewal).thenCompose(unused -> send(renewal));
+    return send(renewal).thenCompose(_ -> send(renewal));
   }
 
   /** Applies {@code changes} in one transaction if all {@code guards} hold. */

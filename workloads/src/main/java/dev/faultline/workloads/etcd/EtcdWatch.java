@@ -52,7 +52,7 @@ record EtcdWatch(TimedWatch watch) {
       List<WatchResponse> responses, boolean includePrevious, EtcdTransport etcd) {
     List<KeyValue> incomplete = includePrevious ? withoutPreviousValue(responses) : List.of();
     if (incomplete.isEmpty()) {
-      return CompletableFuture.completedFuture(toJson(responses, unused -> includePrevious));
+      return CompletableFuture.completedFuture(toJson(responses, _ -> includePrevious));
     }
     Set<Long> incompleteRevisions =
         incomplete.stream()
@@ -62,7 +62,7 @@ record EtcdWatch(TimedWatch watch) {
     GetOption atPreviousRevision =
         GetOption.builder().withRevision(changed.getModRevision() - 1).build();
     return etcd.call(client -> client.getKVClient().get(changed.getKey(), atPreviousRevision))
-        .handle((unused, failure) ->
+        .handle((_, failure) ->
             toJson(
                 responses, revision -> failure == null || !incompleteRevisions.contains(revision)));
   }
@@ -129,7 +129,7 @@ record EtcdWatch(TimedWatch watch) {
       Watch.Watcher watcher = watches.watch(bytes(watch.prefix()), option, this);
       // Wait for the watch to be created: an earlier progress request would be answered for other
       // watches.
-      var unused =
+      var _ =
           created.thenRun(() ->
               etcd.schedule(
                   watch.listenDuration(),

@@ -49,7 +49,7 @@ final class OpenWatches {
     reconcileWatches(poll);
     CompletableFuture<PollWatches> timer = new CompletableFuture<>();
     etcd.schedule(poll.duration(), () -> timer.complete(poll));
-    return timer.thenCompose(unused -> collect());
+    return timer.thenCompose(_ -> collect());
   }
 
   synchronized void close() {
@@ -123,7 +123,7 @@ final class OpenWatches {
       throw failure;
     }
     return CompletableFuture.allOf(segments.toArray(CompletableFuture<?>[]::new))
-        .thenApply(unused ->
+        .thenApply(_ ->
             new Outcome.Ok(
                 new Json.Array(segments.stream().map(CompletableFuture::resultNow).toList()),
                 null));

@@ -38,7 +38,7 @@ public record OperationLimit(String key, Generator inner, long remaining)
         !key.equals(event.operation().key())
             ? 0
             : switch (event) {
-              case OperationEvent.Invoked unused -> -1;
+              case OperationEvent.Invoked _ -> -1;
               case OperationEvent.Completed completed -> hadNoEffect(completed) ? 1 : 0;
             };
     return new OperationLimit(key, inner.update(context, event), remaining + delta);
@@ -50,10 +50,10 @@ public record OperationLimit(String key, Generator inner, long remaining)
    */
   private static boolean hadNoEffect(OperationEvent.Completed completed) {
     return switch (completed.outcome()) {
-      case Outcome.Ok unused -> false;
+      case Outcome.Ok _ -> false;
       case Outcome.Fail(OperationError error) ->
           !error.code().equals(OperationError.COMPARE_FAILED);
-      case Outcome.Info unused -> completed.operation().isReadOnly();
+      case Outcome.Info _ -> completed.operation().isReadOnly();
     };
   }
 }

@@ -160,7 +160,7 @@ final class GrpcConnection implements ClientLoop.Listener {
     void halfClose() {
       isLastRequestQueued = true;
       if (callsByStreamId.containsKey(streamId) && !unsentRequestBytes.isReadable()) {
-        var unused = out.add(DATA, END_STREAM, streamId, 0);
+        var _ = out.add(DATA, END_STREAM, streamId, 0);
         flush();
       }
     }

@@ -142,7 +142,7 @@ public final class GrpcTransport implements EtcdTransport {
             });
     if (call != null) {
       call.sendRequest(request, /* isLast= */ !repeats);
-      var unused = firstOfTwo.thenRun(() -> call.sendRequest(request, /* isLast= */ true));
+      var _ = firstOfTwo.thenRun(() -> call.sendRequest(request, /* isLast= */ true));
     }
     return result;
   }

@@ -141,7 +141,7 @@ final class DirectCalls {
   private void runOnLoopUnlessClosed(Runnable task) {
     try {
       loop.execute(task);
-    } catch (RejectedExecutionException unused) {
+    } catch (RejectedExecutionException _) {
       // The factory is closed, and its connections were closed with the event loop.
     }
   }

@@ -214,7 +214,7 @@ public final class JetcdClientFactory implements ClientFactory {
   public void close() {
     closed = true;
     openExecutor.shutdown();
-    var unused = vertx.close();
+    var _ = vertx.close();
     timer.stop().forEach(call -> ((TimeoutTask) call.task()).run(call));
   }
 
@@ -231,7 +231,7 @@ public final class JetcdClientFactory implements ClientFactory {
       Timeout expiry =
           timer.newTimeout(
               new TimeoutTask(operation, outcome), timeout.toNanos(), TimeUnit.NANOSECONDS);
-      return outcome.whenComplete((unused, unused2) -> expiry.cancel());
+      return outcome.whenComplete((_, unused2) -> expiry.cancel());
     }
 
     @Override

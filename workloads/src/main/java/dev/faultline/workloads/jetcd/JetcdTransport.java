@@ -106,7 +106,7 @@ final class JetcdTransport implements EtcdTransport {
   /** Returns the connection for the next request; does not wait until it is up. */
   private synchronized CompletableFuture<Client> connection() {
     if (!closed && (needsReconnect || connection.isCompletedExceptionally())) {
-      var unused = connection.thenAccept(Client::close);
+      var _ = connection.thenAccept(Client::close);
       connection = connector.get();
       needsReconnect = false;
     }

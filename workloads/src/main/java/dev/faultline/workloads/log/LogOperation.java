@@ -85,7 +85,7 @@ public sealed interface LogOperation extends StoredOperation {
   /** Returns the sends and polls that make up this operation. */
   default List<Step> parts() {
     return switch (this) {
-      case Assign unused -> List.of();
+      case Assign _ -> List.of();
       case Step step -> List.of(step);
       case Transaction(List<Step> steps) -> steps;
     };
@@ -94,10 +94,10 @@ public sealed interface LogOperation extends StoredOperation {
   @Override
   default String f() {
     return switch (this) {
-      case Assign unused -> "assign";
-      case Send unused -> "send";
-      case Poll unused -> "poll";
-      case Transaction unused -> "txn";
+      case Assign _ -> "assign";
+      case Send _ -> "send";
+      case Poll _ -> "poll";
+      case Transaction _ -> "txn";
     };
   }
 
@@ -133,7 +133,7 @@ public sealed interface LogOperation extends StoredOperation {
   default List<String> storedIn() {
     return switch (this) {
       case Assign(SortedMap<String, Long> offsets) -> List.copyOf(offsets.keySet());
-      case Send(String log, long unused) -> List.of(log);
+      case Send(String log, long _) -> List.of(log);
       case Poll(SortedMap<String, Long> offsets) -> List.copyOf(offsets.keySet());
       case Transaction(List<Step> steps) ->
           steps.stream().flatMap(step -> step.storedIn().stream()).distinct().toList();

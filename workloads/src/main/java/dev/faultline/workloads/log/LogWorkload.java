@@ -124,7 +124,7 @@ public final class LogWorkload {
 
     /** Returns the state after one of the process's operations has completed. */
     Consumer after(OperationEvent.Completed completed) {
-      if (!(completed.outcome() instanceof Outcome.Ok(Json result, var unused))) {
+      if (!(completed.outcome() instanceof Outcome.Ok(Json result, var _))) {
         return new Consumer(false, offsets, 0);
       }
       if (((LogOperation) completed.operation())
@@ -179,7 +179,7 @@ public final class LogWorkload {
       }
       Consumer next = consumer.after(completed);
       SortedSet<String> remaining = new TreeSet<>(unfinished);
-      if (completed.outcome() instanceof Outcome.Ok(Json result, var unused)) {
+      if (completed.outcome() instanceof Outcome.Ok(Json result, var _)) {
         remaining.removeIf(log -> containsEndMarker(result, log));
       }
       boolean pauses = !next.assigned() || next.emptyPolls() >= MAX_EMPTY_POLLS;

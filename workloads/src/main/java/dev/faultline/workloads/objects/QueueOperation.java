@@ -71,14 +71,14 @@ public sealed interface QueueOperation extends StoredOperation {
       case Enqueue(String key, long number) ->
           new Effect.Changed(
               Map.of(key, stored.isEmpty() ? "" + number : stored + "," + number), value());
-      case Dequeue unused when stored.isEmpty() -> new Effect.Seen(Json.NULL);
+      case Dequeue _ when stored.isEmpty() -> new Effect.Seen(Json.NULL);
       case Dequeue(String key) -> {
         String[] firstAndRest = stored.split(",", 2);
         yield new Effect.Changed(
             Map.of(key, firstAndRest.length > 1 ? firstAndRest[1] : ""),
             Json.of(Long.parseLong(firstAndRest[0])));
       }
-      case Drain unused when stored.isEmpty() -> new Effect.Seen(Json.array());
+      case Drain _ when stored.isEmpty() -> new Effect.Seen(Json.array());
       case Drain(String key) ->
           new Effect.Changed(
               Map.of(key, ""),

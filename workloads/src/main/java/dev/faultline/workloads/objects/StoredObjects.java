@@ -139,7 +139,7 @@ public final class StoredObjects {
   static Json parseValue(String text) {
     try {
       return Json.of(parseNumberOrZero(text));
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       return Json.of(text);
     }
   }

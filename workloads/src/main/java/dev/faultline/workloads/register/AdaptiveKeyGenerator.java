@@ -86,7 +86,7 @@ record AdaptiveKeyGenerator(
       return withInner(next);
     }
     return switch (completed.outcome()) {
-      case Outcome.Ok(Json result, var unused) -> {
+      case Outcome.Ok(Json result, var _) -> {
         Json latest =
             event.operation() instanceof CompareAndSet cas ? Json.of(cas.newValue()) : result;
         yield new AdaptiveKeyGenerator(key, onlyReadInOutages, next, recentValuesWith(latest), 0);
@@ -94,7 +94,7 @@ record AdaptiveKeyGenerator(
       case Outcome.Fail(OperationError error)
           when error.code().equals(OperationError.COMPARE_FAILED) ->
           new AdaptiveKeyGenerator(key, onlyReadInOutages, next, recentValues, 0);
-      case Outcome unused ->
+      case Outcome _ ->
           new AdaptiveKeyGenerator(
               key, onlyReadInOutages, next, recentValues, consecutiveFailures + 1);
     };

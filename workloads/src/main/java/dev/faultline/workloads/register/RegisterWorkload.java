@@ -148,7 +148,7 @@ public record RegisterWorkload(
   private Generator keyGenerator(
       long keyNumber, int threadCount, int readerCount, RandomGenerator random) {
     String key = name(keyNumber);
-    Generator reads = Generators.draw(unused -> new Operation.Read(key));
+    Generator reads = Generators.draw(_ -> new Operation.Read(key));
     Generator readerReads =
         Generators.draw(
             context -> new Operation.Read(currentOrRandomEarlierKey(keyNumber, context.random())));
@@ -212,12 +212,12 @@ public record RegisterWorkload(
     @Override
     public Step emit(Context context, Invocation invocation, Generator rest) {
       return switch (invocation.operation()) {
-        case Operation.Write(String key, long unused) ->
+        case Operation.Write(String key, long _) ->
             emitAndIncrementValue(new Operation.Write(key, nextValue), invocation, rest);
-        case Operation.CompareAndSet(String key, long expected, long unused) ->
+        case Operation.CompareAndSet(String key, long expected, long _) ->
             emitAndIncrementValue(
                 new Operation.CompareAndSet(key, expected, nextValue), invocation, rest);
-        case Operation unused -> GeneratorDecorator.super.emit(context, invocation, rest);
+        case Operation _ -> GeneratorDecorator.super.emit(context, invocation, rest);
       };
     }
 

@@ -34,7 +34,7 @@ public final class WriteOnceWorkload implements Workload {
           NAME,
           "Write each key once, and read all keys at the end. Checks that no acknowledged write is lost.",
           List.of(),
-          unused -> new WriteOnceWorkload());
+          _ -> new WriteOnceWorkload());
 
   private static final int RECENT_KEYS = 8;
   private static final int KEYS_AT_RISK = 4;

@@ -142,7 +142,7 @@ record RandomRequests(
     if (!operation.group().equals(group)) {
       return this;
     }
-    if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj response, var unused))) {
+    if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj response, var _))) {
       boolean mayTakeEffect =
           completed.outcome() instanceof Outcome.Info && !request.hasMember("get");
       return successor(shortLease, remaining, indeterminate + (mayTakeEffect ? 1 : 0), probe);

@@ -196,7 +196,7 @@ record RequestOperation(String group, StoreRequest request, @Nullable Message me
           client
               .getLeaseClient()
               .keepAliveOnce(request.number(StoreRequest.RENEW))
-              .thenApply(unused -> EMPTY_OBJECT);
+              .thenApply(_ -> EMPTY_OBJECT);
       case StoreRequest.REVOKE ->
           client
               .getLeaseClient()
@@ -204,7 +204,7 @@ record RequestOperation(String group, StoreRequest request, @Nullable Message me
               .thenApply(
                   response -> withRevision(response.getHeader().getRevision(), EMPTY_OBJECT));
       case StoreRequest.COMPACT ->
-          kvClient.compact(request.number(StoreRequest.COMPACT)).thenApply(unused -> EMPTY_OBJECT);
+          kvClient.compact(request.number(StoreRequest.COMPACT)).thenApply(_ -> EMPTY_OBJECT);
       default -> throw new IllegalArgumentException("unknown request: " + request.type());
     };
   }

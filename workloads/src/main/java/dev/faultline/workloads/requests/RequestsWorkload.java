@@ -78,7 +78,7 @@ public final class RequestsWorkload implements Workload {
   public Generator mainPhase(List<String> nodes, int concurrency) {
     return Generators.perKey(
         Math.ceilDiv(concurrency, CLIENTS_PER_GROUP),
-        (number, unused) -> RandomRequests.of("r" + number, excluded));
+        (number, _) -> RandomRequests.of("r" + number, excluded));
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.replicas.RevisionOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -160,7 +161,7 @@ final class RevisionBounds {
               compaction,
               compaction - 1));
     }
-    return bounds;
+    return Collections.unmodifiableList(bounds);
   }
 
   /** Returns the explicit revisions of the reads in the branches that were taken. */

@@ -218,7 +218,7 @@ record StoreModel() implements NondeterministicModel<Store> {
   private static void requireWellFormed(StoreRequest request) {
     switch (request.type()) {
       case StoreRequest.IF -> {
-        var unused = request.conditions();
+        var _ = request.conditions();
         request.branchRequests("then").forEach(StoreModel::requireWellFormed);
         request.branchRequests("else").forEach(StoreModel::requireWellFormed);
       }

@@ -60,7 +60,7 @@ record UncheckedOperation(StoreRequest request, Message message) implements Etcd
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {
     return etcd.send(RequestMessages.inGroup(NAME, message))
-        .<Outcome>thenApply(unused -> new Outcome.Ok(new Json.Obj(Map.of()), null))
+        .<Outcome>thenApply(_ -> new Outcome.Ok(new Json.Obj(Map.of()), null))
         .exceptionally(thrown -> {
           CallFailure failure = CallFailure.of(thrown);
           OperationError error = ErrorTable.etcd().classify(failure);

@@ -56,7 +56,7 @@ public final class DiscoveryWorkload {
    */
   private static StandardWorkload withExpiryWait(StandardWorkload workload) {
     Generator listings =
-        Generators.draw(unused -> LIST_INSTANCES).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
+        Generators.draw(_ -> LIST_INSTANCES).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
     return workload.withFinalPhase(
         (nodes, usedKeys) -> listings.then(workload.finalPhase(nodes, usedKeys)));
   }

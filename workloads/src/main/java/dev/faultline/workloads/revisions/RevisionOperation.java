@@ -66,7 +66,7 @@ public sealed interface RevisionOperation extends Operation.Other {
      */
     static long nextRevision(Outcome outcome, long startRevision) {
       long next = startRevision;
-      if (outcome instanceof Outcome.Ok(Json.Array(List<Json> parts), var unused)) {
+      if (outcome instanceof Outcome.Ok(Json.Array(List<Json> parts), var _)) {
         for (Json part : parts) {
           if (part instanceof Json.Array(List<Json> items)
               && items.getFirst() instanceof Json.Int(long revision)) {
@@ -134,14 +134,14 @@ public sealed interface RevisionOperation extends Operation.Other {
   @Override
   default String f() {
     return switch (this) {
-      case Change unused -> "write";
-      case TimedWatch unused -> "watch";
+      case Change _ -> "write";
+      case TimedWatch _ -> "watch";
       case ReadKeys read -> read.local() ? "local-read" : "read";
-      case ListKeys unused -> "read";
-      case Compact unused -> "compact";
-      case Register unused -> "register";
-      case Renew unused -> "renew";
-      case Leave unused -> "leave";
+      case ListKeys _ -> "read";
+      case Compact _ -> "compact";
+      case Register _ -> "register";
+      case Renew _ -> "renew";
+      case Leave _ -> "leave";
     };
   }
 
@@ -155,13 +155,13 @@ public sealed interface RevisionOperation extends Operation.Other {
         yield new Json.Obj(changes);
       }
       case TimedWatch watch -> Json.of(watch.startRevision());
-      case ReadKeys unused -> Json.NULL;
-      case ListKeys unused -> Json.NULL;
+      case ReadKeys _ -> Json.NULL;
+      case ListKeys _ -> Json.NULL;
       case Compact(long revision) -> Json.of(revision);
-      case Register(String instance, long number, long unused) ->
+      case Register(String instance, long number, long _) ->
           new Json.Obj(Map.of(instance, Json.of(number)));
-      case Renew(String instance, long unused) -> Json.of(instance);
-      case Leave(String instance, long unused) -> Json.of(instance);
+      case Renew(String instance, long _) -> Json.of(instance);
+      case Leave(String instance, long _) -> Json.of(instance);
     };
   }
 
@@ -173,10 +173,10 @@ public sealed interface RevisionOperation extends Operation.Other {
   @Override
   default boolean isReadOnly() {
     return switch (this) {
-      case TimedWatch unused -> true;
-      case ReadKeys unused -> true;
-      case ListKeys unused -> true;
-      case Renew unused -> true;
+      case TimedWatch _ -> true;
+      case ReadKeys _ -> true;
+      case ListKeys _ -> true;
+      case Renew _ -> true;
       default -> false;
     };
   }

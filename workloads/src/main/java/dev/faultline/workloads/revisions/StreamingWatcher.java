@@ -190,7 +190,7 @@ record StreamingWatcher(
 
   /** Returns the state after a poll has ended with {@code outcome}. */
   StreamingWatcher after(Outcome outcome) {
-    if (!(outcome instanceof Outcome.Ok(Json segments, var unused))) {
+    if (!(outcome instanceof Outcome.Ok(Json segments, var _))) {
       return this;
     }
     List<OpenWatch> next = new ArrayList<>(watches);

@@ -113,7 +113,7 @@ public sealed interface NamedOperation extends Operation.Other {
               || parsed instanceof Json.Decimal
           ? parsed
           : Json.of(text);
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       return Json.of(text);
     }
   }

@@ -55,7 +55,7 @@ public record RulesWorkload(
           NAME,
           "Run the operations that the system file defines. Checks the invariants under its 'rules' key.",
           List.of(),
-          unused -> new RulesWorkload(List.of(), List.of()));
+          _ -> new RulesWorkload(List.of(), List.of()));
 
   /** The number of changes per rule query, on average. */
   private static final int CHANGES_PER_QUERY = 4;
@@ -80,7 +80,7 @@ public record RulesWorkload(
   public interface Argument {
 
     /** An integer that no other operation of the run has. */
-    Argument UNIQUE = (unused, serial) -> Long.toString(serial);
+    Argument UNIQUE = (_, serial) -> Long.toString(serial);
 
     /** Returns the value for the operation with the unique, positive number {@code serial}. */
     String generate(RandomGenerator random, long serial);
@@ -189,7 +189,7 @@ public record RulesWorkload(
       weights.add(CHANGES_PER_QUERY * Math.max(1, continuousRules.size()));
     }
     for (Rule rule : continuousRules) {
-      Generator queries = Generators.draw(unused -> rule.query());
+      Generator queries = Generators.draw(_ -> rule.query());
       parts.add(rule.query().expectsList() ? queries.delay(LIST_QUERY_GAP) : queries);
       weights.add(Math.max(1, changes.size()));
     }
@@ -220,7 +220,7 @@ public record RulesWorkload(
                       query, waiting, monitor, isVirtualTime || !rule.allowsDuplicates()),
                   waiting.limit().plus(LAST_QUERY_TIME_LIMIT)));
         } else {
-          byDelay.computeIfAbsent(waiting.limit(), unused -> new ArrayList<>()).add(query);
+          byDelay.computeIfAbsent(waiting.limit(), _ -> new ArrayList<>()).add(query);
         }
       }
     }

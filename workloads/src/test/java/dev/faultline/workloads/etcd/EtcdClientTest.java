@@ -224,7 +224,7 @@ class EtcdClientTest {
             "peek",
             "k7",
             Json.NULL,
-            unused ->
+            _ ->
                 CompletableFuture.completedFuture(EtcdTransport.okAtRevision(Json.NULL, revision)));
     assertThat(hasInversion(WRITE, custom, READ)).isFalse();
   }

@@ -196,12 +196,12 @@ class OpenWatchesTest {
       KV store =
           Reflection.newProxy(
               KV.class,
-              (unused, get, arguments) ->
+              (_, get, arguments) ->
                   ((GetOption) arguments[1]).getRevision() < compactedRevision
                       ? CompletableFuture.failedFuture(
                           new CallFailure("OUT_OF_RANGE", "compacted", true))
                       : CompletableFuture.completedFuture(null));
-      return request.apply(Reflection.newProxy(Client.class, (unused, getter, none) -> store));
+      return request.apply(Reflection.newProxy(Client.class, (_, getter, none) -> store));
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class StoreInMemory implements EtcdTransport {
                 yield put(put);
               }
               case TxnRequest txn -> txn(txn);
-              case CompactionRequest unused ->
+              case CompactionRequest _ ->
                   CompactionResponse.newBuilder().setHeader(header()).build();
               default -> throw new IllegalArgumentException("no such call: " + request);
             });

@@ -109,13 +109,12 @@ public final class GeneratorSimulation {
           current = invoke(rest, invocation);
           continue;
         }
-        case Step.Emit(Invocation invocation, Generator unused) ->
-            wakeNanos = invocation.timeNanos();
+        case Step.Emit(Invocation invocation, Generator _) -> wakeNanos = invocation.timeNanos();
         case Step.Pending(Generator rest, long untilNanos) -> {
           current = rest;
           wakeNanos = untilNanos;
         }
-        case Step.Done unused -> {
+        case Step.Done _ -> {
           return performed;
         }
       }

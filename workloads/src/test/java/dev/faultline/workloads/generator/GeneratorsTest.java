@@ -27,9 +27,9 @@ class GeneratorsTest {
 
   private static final long MILLI = 1_000_000;
   private static final SimulatedSystem QUICK = GeneratorSimulation.answeringAfter(MILLI);
-  private static final SimulatedSystem HANGING = unused -> Answer.never();
-  private static final Generator READS = Generators.draw(unused -> new Read("x"));
-  private static final Generator WRITES = Generators.draw(unused -> new Write("x", 1));
+  private static final SimulatedSystem HANGING = _ -> Answer.never();
+  private static final Generator READS = Generators.draw(_ -> new Read("x"));
+  private static final Generator WRITES = Generators.draw(_ -> new Write("x", 1));
 
   private static List<Performed> simulate(
       int threads, SimulatedSystem system, Generator generator) {
@@ -150,7 +150,7 @@ class GeneratorsTest {
   @Test
   void staggeredTimesDoNotDependOnHowOftenTheyAreAskedFor() {
     // Completions make the driver ask again while it waits; what it threw away must not count.
-    Generator paced = Generators.draw(unused -> new Read("x")).stagger(100).limit(200);
+    Generator paced = Generators.draw(_ -> new Read("x")).stagger(100).limit(200);
     GeneratorSimulation undisturbed =
         new GeneratorSimulation(8, new SplittableRandom(3), GeneratorSimulation.answeringAfter(0));
     GeneratorSimulation disturbed =
@@ -297,9 +297,7 @@ class GeneratorsTest {
             10,
             QUICK,
             Generators.perKey(
-                3,
-                8,
-                (number, unused) -> Generators.draw(unused2 -> new Read("k" + number)).limit(50)));
+                3, 8, (number, _) -> Generators.draw(unused2 -> new Read("k" + number)).limit(50)));
     assertThat(performed).hasSize(400);
     performed.stream()
         .collect(Collectors.groupingBy(each -> each.operation().key()))
@@ -322,9 +320,7 @@ class GeneratorsTest {
             4,
             system,
             Generators.perKey(
-                    2,
-                    (number, unused) ->
-                        Generators.draw(unused2 -> new Read("k" + number)).limit(10))
+                    2, (number, _) -> Generators.draw(unused2 -> new Read("k" + number)).limit(10))
                 .timeLimit(Duration.ofMillis(100)));
     assertThat(performed).hasSize(2 + 200);
   }
@@ -349,7 +345,7 @@ class GeneratorsTest {
   @Test
   void untilOkGivesUp() {
     SimulatedSystem failing =
-        unused -> new Answer(MILLI, new Outcome.Info(new OperationError("lost", "", false)));
+        _ -> new Answer(MILLI, new Outcome.Info(new OperationError("lost", "", false)));
     assertThat(simulate(3, failing, writes(1, 2).untilOk(4, Duration.ZERO))).hasSize(8);
   }
 
@@ -372,7 +368,7 @@ class GeneratorsTest {
                 2,
                 (number, random) ->
                     Generators.mix(
-                            Generators.draw(unused -> new Read("k" + number)),
+                            Generators.draw(_ -> new Read("k" + number)),
                             Generators.draw(
                                 context -> new Write("k" + number, context.random().nextInt(5))))
                         .limit(5 + random.nextInt(5)))
@@ -395,7 +391,7 @@ class GeneratorsTest {
     assertThatThrownBy(() -> READS.stagger(0)).hasMessageContaining("rate");
     assertThatThrownBy(() -> READS.limit(-1)).hasMessageContaining("limit");
     assertThatThrownBy(() -> READS.untilOk(0, Duration.ZERO)).hasMessageContaining("tries");
-    assertThatThrownBy(() -> Generators.perKey(0, (unused, unused2) -> READS))
+    assertThatThrownBy(() -> Generators.perKey(0, (_, unused2) -> READS))
         .hasMessageContaining("groups");
     assertThatThrownBy(() -> Generators.mix(new int[] {1}, READS, WRITES))
         .hasMessageContaining("weights");

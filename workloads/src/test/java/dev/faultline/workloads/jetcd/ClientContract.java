@@ -278,7 +278,7 @@ abstract class ClientContract {
                     visitor.setSoLinger(true, 0);
                   }
                 }
-              } catch (IOException unused) {
+              } catch (IOException _) {
                 // The test is over.
               }
             });

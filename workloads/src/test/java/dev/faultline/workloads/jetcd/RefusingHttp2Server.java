@@ -78,7 +78,7 @@ final class RefusingHttp2Server implements AutoCloseable {
   @Override
   public void close() {
     listener.close().syncUninterruptibly();
-    var unused = loops.shutdownGracefully();
+    var _ = loops.shutdownGracefully();
   }
 
   private final class Pipeline extends ChannelInitializer<Channel> {
@@ -92,7 +92,7 @@ final class RefusingHttp2Server implements AutoCloseable {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
       if (frame instanceof Http2HeadersFrame headers && streams.incrementAndGet() <= refusals) {
-        var unused =
+        var _ =
             context.writeAndFlush(
                 new DefaultHttp2ResetFrame(Http2Error.REFUSED_STREAM).stream(headers.stream()));
       } else if (frame instanceof Http2DataFrame data && data.isEndStream()) {
@@ -106,7 +106,7 @@ final class RefusingHttp2Server implements AutoCloseable {
       Http2Headers head =
           new DefaultHttp2Headers().status("200").set("content-type", "application/grpc");
       Http2Headers trailers = new DefaultHttp2Headers().set("grpc-status", "0");
-      var unused = context.write(new DefaultHttp2HeadersFrame(head).stream(stream));
+      var _ = context.write(new DefaultHttp2HeadersFrame(head).stream(stream));
       if (!mute) {
         // The empty message is a put's response.
         ByteBuf body = Unpooled.wrappedBuffer(new byte[GRPC_PREFIX_BYTES]);

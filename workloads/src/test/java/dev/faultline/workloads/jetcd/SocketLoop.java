@@ -52,7 +52,7 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
 
   @Override
   public void close() {
-    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   private static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
@@ -97,13 +97,13 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
 
     @Override
     public void send(byte[] data) {
-      var unused = Objects.requireNonNull(channel).writeAndFlush(Unpooled.wrappedBuffer(data));
+      var _ = Objects.requireNonNull(channel).writeAndFlush(Unpooled.wrappedBuffer(data));
     }
 
     @Override
     public void close() {
       isOver = true;
-      var unused = Objects.requireNonNull(channel).close();
+      var _ = Objects.requireNonNull(channel).close();
     }
   }
 }

@@ -52,14 +52,14 @@ class RegisterWorkloadTest {
     private Outcome perform(Operation operation) {
       Long current = values.get(operation.key());
       return switch (operation) {
-        case Read unused -> new Outcome.Ok(current == null ? Json.NULL : Json.of(current), null);
+        case Read _ -> new Outcome.Ok(current == null ? Json.NULL : Json.of(current), null);
         case Write(String key, long value) -> {
           values.put(key, value);
           yield new Outcome.Ok(operation.value(), null);
         }
-        case Operation.Transaction unused ->
+        case Operation.Transaction _ ->
             throw new IllegalArgumentException("registers know no transactions");
-        case Operation.Other unused ->
+        case Operation.Other _ ->
             throw new IllegalArgumentException("registers know no transactions");
         case CompareAndSet(String key, long expected, long value) -> {
           if (current == null || current != expected) {
@@ -161,12 +161,11 @@ class RegisterWorkloadTest {
             .map(Performed::operation)
             .mapMulti((Operation operation, Consumer<Long> sink) -> {
               switch (operation) {
-                case Read unused -> {}
+                case Read _ -> {}
                 case Write write -> sink.accept(write.newValue());
                 case CompareAndSet cas -> sink.accept(cas.newValue());
-                case Operation.Transaction unused ->
-                    throw new AssertionError("no transactions here");
-                case Operation.Other unused -> throw new AssertionError("no transactions here");
+                case Operation.Transaction _ -> throw new AssertionError("no transactions here");
+                case Operation.Other _ -> throw new AssertionError("no transactions here");
               }
             })
             .toList();
@@ -177,14 +176,14 @@ class RegisterWorkloadTest {
   void smallValuesAreSmall() {
     for (Performed each : main(workload(2, 100, Values.SMALL))) {
       switch (each.operation()) {
-        case Read unused -> {}
+        case Read _ -> {}
         case Write write -> assertThat(write.newValue()).isBetween(0L, 4L);
         case CompareAndSet cas -> {
           assertThat(cas.newValue()).isBetween(0L, 4L);
           assertThat(cas.expected()).isBetween(0L, 4L);
         }
-        case Operation.Transaction unused -> throw new AssertionError("no transactions here");
-        case Operation.Other unused -> throw new AssertionError("no transactions here");
+        case Operation.Transaction _ -> throw new AssertionError("no transactions here");
+        case Operation.Other _ -> throw new AssertionError("no transactions here");
       }
     }
   }

@@ -161,9 +161,9 @@ class KnownBugsTest {
     Outcome response = new Outcome.Ok(new Json.Obj(Map.of("revision", Json.of(7))), null);
     var types = RequestType.EXCLUDED.reader().apply(excluded);
     return new GeneratorSimulation(
-            3, new SplittableRandom(1), unused -> new GeneratorSimulation.Answer(1, response))
+            3, new SplittableRandom(1), _ -> new GeneratorSimulation.Answer(1, response))
             .run(
-                Generators.perKey(1, (number, unused) -> RandomRequests.of("r" + number, types))
+                Generators.perKey(1, (number, _) -> RandomRequests.of("r" + number, types))
                     .limit(2_000))
             .stream()
             .map(each -> JsonWriter.toString(each.operation().value()))

@@ -54,7 +54,7 @@ public final class RegisterSpace implements StateSpace {
   private int callCount;
 
   public RegisterSpace(Json initial) {
-    int unused = valueNumber(initial);
+    var _ = valueNumber(initial);
   }
 
   /**

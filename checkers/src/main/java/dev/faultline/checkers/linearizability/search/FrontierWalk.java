@@ -99,7 +99,7 @@ final class FrontierWalk {
     after = new Frontier(layout);
     before = new Frontier(layout);
     scratchConfiguration = new long[layout.stride];
-    boolean unused = current.add(scratchConfiguration);
+    var _ = current.add(scratchConfiguration);
     meter.trackMemory(this::memoryBytes);
   }
 
@@ -155,7 +155,7 @@ final class FrontierWalk {
     for (int from = 0; from < words.length; from += layout.stride) {
       meter.limits().checkPeriodically(from / layout.stride);
       System.arraycopy(words, from, scratchConfiguration, 0, layout.stride);
-      boolean unused = current.add(scratchConfiguration);
+      var _ = current.add(scratchConfiguration);
     }
   }
 
@@ -254,7 +254,7 @@ final class FrontierWalk {
   }
 
   private void addAccordingToPolicy(long[] reachedConfiguration, Frontier to) {
-    boolean unused =
+    var _ =
         policy == Policy.JOIN
             ? to.addOrJoin(reachedConfiguration, width)
             : to.add(reachedConfiguration);
@@ -267,7 +267,7 @@ final class FrontierWalk {
     for (int index : current.best(width, inFlight, meter.limits())) {
       meter.limits().checkPeriodically(chosen++);
       current.copyConfiguration(index, scratchConfiguration);
-      boolean unused = after.add(scratchConfiguration);
+      var _ = after.add(scratchConfiguration);
     }
     Frontier pruned = after;
     after = current;

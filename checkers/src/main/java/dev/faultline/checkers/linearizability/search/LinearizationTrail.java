@@ -40,7 +40,7 @@ final class LinearizationTrail {
   int[] order(long last) {
     SequencedSet<Integer> backwards = new LinkedHashSet<>();
     for (int step = (int) last; step != ROOT_STEP; step = (int) (steps[step] >> Integer.SIZE)) {
-      boolean unused = backwards.add((int) steps[step]);
+      var _ = backwards.add((int) steps[step]);
     }
     return backwards.reversed().stream().mapToInt(operation -> operation).toArray();
   }

@@ -66,7 +66,7 @@ public final class Search {
   public static SearchResult run(Operations operations, Limits limits) {
     try {
       return new Search(operations.specialized(), limits, null).run();
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       // The budget ran out during setup.
       return new SearchResult.BudgetExceeded(false, 0, 0, operations.totalMemoryBytes());
     }
@@ -89,7 +89,7 @@ public final class Search {
   private SearchResult run() {
     try {
       return proveOrRefute();
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       return new SearchResult.BudgetExceeded(
           meter.outOfMemory(),
           timeline.completionsBefore(Math.max(furthest, proofPass.position())),

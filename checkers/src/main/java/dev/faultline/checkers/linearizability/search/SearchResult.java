@@ -13,11 +13,11 @@ public sealed interface SearchResult {
     long sum = states() + other.states();
     long peak = Math.max(peakBytes(), other.peakBytes());
     return switch (rank() > other.rank() ? this : other) {
-      case NotLinearizable(int completion, long unused, long unused2) ->
+      case NotLinearizable(int completion, long _, long unused2) ->
           new NotLinearizable(completion, sum, peak);
       case BudgetExceeded exceeded ->
           new BudgetExceeded(exceeded.outOfMemory(), exceeded.completionsPassed(), sum, peak);
-      case Linearizable unused -> new Linearizable(sum, peak);
+      case Linearizable _ -> new Linearizable(sum, peak);
     };
   }
 
@@ -27,10 +27,10 @@ public sealed interface SearchResult {
    */
   private long rank() {
     return switch (this) {
-      case NotLinearizable(int completion, long unused, long unused2) ->
+      case NotLinearizable(int completion, long _, long unused2) ->
           2L + Integer.MAX_VALUE - completion;
-      case BudgetExceeded unused -> 1;
-      case Linearizable unused -> 0;
+      case BudgetExceeded _ -> 1;
+      case Linearizable _ -> 0;
     };
   }
 

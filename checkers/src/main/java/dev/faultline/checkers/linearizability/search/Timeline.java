@@ -41,7 +41,7 @@ final class Timeline {
     for (int i = 0; i < slotOrClass.length; i++) {
       operations.limits().checkPeriodically(i);
       if (operations.isIndeterminate(i)) {
-        byCall.computeIfAbsent(callNumber(i), unused -> new ArrayList<>()).add(i);
+        byCall.computeIfAbsent(callNumber(i), _ -> new ArrayList<>()).add(i);
       }
     }
     classCalls = byCall.keySet().stream().mapToInt(call -> call).toArray();

@@ -31,7 +31,7 @@ public record CycleSearch(DependencyGraph graph, int orderMask, Deadline deadlin
     List<Cycle> found = new ArrayList<>();
     try {
       search(graph.subgraph(component, deadline), found);
-    } catch (Deadline.OutOfTimeException unused) {
+    } catch (Deadline.OutOfTimeException _) {
       // Return the cycles found so far.
     }
     return found.stream().map(cycle -> cycle.mapNodes(component)).toList();

@@ -82,7 +82,7 @@ final class ShortestCycleSearch {
   @Nullable Cycle shortest() {
     try {
       updateShortestFromOrigins(origins());
-    } catch (Deadline.OutOfTimeException unused) {
+    } catch (Deadline.OutOfTimeException _) {
       // The best cycle so far is valid, though it may not be the shortest.
     }
     return shortestSoFar == null ? null : shortestSoFar.mergeTransitiveEdges();
@@ -160,7 +160,7 @@ final class ShortestCycleSearch {
   private void forEachStartTarget(int origin, int edge, IntConsumer visitor) {
     expandJunctions(
         graph.target(edge),
-        unused -> true,
+        _ -> true,
         target -> {
           if (origin != target
               && mayClose(origin, target)

@@ -56,7 +56,7 @@ public final class CommittedHistory {
       this.isListWorkload = isListWorkload;
       this.keys = keys;
       for (int key = 0; key < keys; key++) {
-        int unused = addWrite(key, NONE);
+        var _ = addWrite(key, NONE);
       }
     }
 
@@ -376,7 +376,7 @@ public final class CommittedHistory {
       newWriteNumbers[retainedKeys[i]] = i;
     }
     for (int t : retained) {
-      int unused =
+      var _ =
           restrictedHistory.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
       for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
         newWriteNumbers[write] =

@@ -70,9 +70,9 @@ public final class OrderSearch {
       solver = newSolver(history, level);
       Schedule schedule = solver.solve();
       return schedule != null ? schedule : minimizeAndBuildRefutation(solver.core());
-    } catch (OutOfTimeException unused) {
+    } catch (OutOfTimeException _) {
       return undecidedOutcome("timed out", solver, "more time");
-    } catch (OutOfMemoryBudgetException unused) {
+    } catch (OutOfMemoryBudgetException _) {
       return undecidedOutcome("reached the memory limit", solver, "more memory");
     }
   }
@@ -119,7 +119,7 @@ public final class OrderSearch {
       if (proofFailedCheck) {
         return failedProofOutcome();
       }
-    } catch (RuntimeException unused) {
+    } catch (RuntimeException _) {
       // Usually a limit was reached. The verdict stands, and only its explanation is less concise.
     }
     return new Refutation(
@@ -272,7 +272,7 @@ public final class OrderSearch {
         BitSet rest = new BitSet();
         rest.set(0, history.transactionCount);
         rest.clear(Math.max(0, end - run), end);
-        boolean unused = shrinkIfRefuted(history.restrictTo(rest), level);
+        var _ = shrinkIfRefuted(history.restrictTo(rest), level);
       }
     }
   }

@@ -212,7 +212,7 @@ final class OrderedGraph {
 
   /** Adds edges from {@code sources} to {@code target}, which must close no cycle. */
   void add(IntArrayList sources, int target, int label) {
-    if (closesCycle(sources, target, unused -> true)) {
+    if (closesCycle(sources, target, _ -> true)) {
       throw new IllegalStateException("the edges to node " + target + " close a cycle");
     }
     if (maxSearchedPosition > minSearchedPosition) {

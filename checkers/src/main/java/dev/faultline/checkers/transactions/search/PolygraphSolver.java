@@ -176,7 +176,7 @@ final class PolygraphSolver implements ResumableSolver {
 
   @Override
   public @Nullable Schedule solve() {
-    boolean unused = advance(Long.MAX_VALUE);
+    var _ = advance(Long.MAX_VALUE);
     return solution;
   }
 
@@ -236,10 +236,10 @@ final class PolygraphSolver implements ResumableSolver {
     for (int i = 0; i < observed.length; i++) {
       int key = history.ambiguousReads.get(i).key();
       observed[i] = latest[key]; // The previous read of the key is usually close by.
-      boolean unused = isExplained(i);
+      var _ = isExplained(i);
       latest[key] = observed[i];
     }
-    boolean unused = scheduleViolatedReads();
+    var _ = scheduleViolatedReads();
   }
 
   private void learnOrConcludeUnsatisfiable(Nogood conflict) {
@@ -506,7 +506,7 @@ final class PolygraphSolver implements ResumableSolver {
   private int literal(ReadRepair repair) {
     return repairLiterals.computeIfAbsent(
         repair,
-        unused -> {
+        _ -> {
           firstWrites.add(NONE);
           firstWrites.add(NONE);
           repairEdges.add(repair.edges(precedence));

@@ -61,7 +61,7 @@ final class Portfolio implements Solver {
             }
             running.remove(solver);
           }
-        } catch (PolygraphSolver.OutOfMemoryBudgetException unused) {
+        } catch (PolygraphSolver.OutOfMemoryBudgetException _) {
           running.remove(solver);
         }
       }

@@ -60,7 +60,7 @@ final class SourceSearch implements ResumableSolver {
 
   @Override
   public @Nullable Schedule solve() {
-    boolean unused = advance(Long.MAX_VALUE);
+    var _ = advance(Long.MAX_VALUE);
     return solution;
   }
 
@@ -111,7 +111,7 @@ final class SourceSearch implements ResumableSolver {
       int last = conflict.length() - 1;
       conflict.clear(last);
       Excluded known =
-          excluded.computeIfAbsent(last, unused -> new Excluded(new HashSet<>(), new BitSet()));
+          excluded.computeIfAbsent(last, _ -> new Excluded(new HashSet<>(), new BitSet()));
       known.sources.addAll(chosen.get(last).sources());
       known.causes.or(conflict);
       excluded.values().removeIf(other -> other.causes.get(last));

@@ -68,7 +68,7 @@ class BudgetMeterTest {
     meter.trackMemory(() -> growing);
     try {
       meter.tick();
-    } catch (BudgetExceededException unused) {
+    } catch (BudgetExceededException _) {
       return false;
     }
     return !meter.outOfMemory();

@@ -35,7 +35,7 @@ class ConfigurationSelectionTest {
             owing(2, 3),
             owing(1, 0, 1, 2, 3));
     offered.forEach(plain -> {
-      boolean unused = frontier.add(shape.packed(plain));
+      var _ = frontier.add(shape.packed(plain));
     });
     InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
     inFlight.moveTo(shape.timeline.eventCount());
@@ -49,7 +49,7 @@ class ConfigurationSelectionTest {
   @Test
   void supersededConfigurationsAreNotChosen() {
     Frontier frontier = new Frontier(shape.layout);
-    boolean unused = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0, 1), List.of(0))));
+    var _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0, 1), List.of(0))));
     boolean unused2 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0), List.of(0))));
     boolean unused3 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(1), List.of(0))));
     InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
@@ -96,12 +96,12 @@ class ConfigurationSelectionTest {
   void looksAtTheClockWhileItChooses() {
     Frontier frontier = new Frontier(shape.layout);
     for (int state = 0; state < 20_000; state++) {
-      boolean unused = frontier.add(shape.packed(owing(state, 0)));
+      var _ = frontier.add(shape.packed(owing(state, 0)));
     }
     InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
     AtomicInteger looks = new AtomicInteger();
     Limits counting = new Limits(1, 1 << 20, () -> Math.min(0, looks.getAndIncrement()));
-    int[] unused = frontier.best(20_000, inFlight, counting);
+    var _ = frontier.best(20_000, inFlight, counting);
     int all = looks.get();
     assertThat(all).isGreaterThan(2 * 20_000 / 2_048);
     for (int stop = 0; stop < all; stop++) {

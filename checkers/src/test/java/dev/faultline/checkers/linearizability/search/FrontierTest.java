@@ -88,8 +88,7 @@ class FrontierTest {
     assertThat(fresh.memoryBytes()).isEqualTo(16L * shape.layout.stride * 8 + (16 + 16 + 32) * 4);
     Frontier frontier = new Frontier(shape.layout);
     for (int state = 0; state < 2_000; state++) {
-      boolean unused =
-          frontier.add(shape.packed(new Plain(state, Set.of(), Set.of(), List.of(0, 0))));
+      var _ = frontier.add(shape.packed(new Plain(state, Set.of(), Set.of(), List.of(0, 0))));
     }
     long crowded = frontier.memoryBytes();
     assertThat(crowded).isGreaterThan(frontier.size() * (shape.layout.stride * 8L + 4 * 4));

@@ -119,7 +119,7 @@ class FrontierWalkTest {
     script.ok(1).ok(2).ok(3).ok(4, "100").ok(5, "101").did(6, "read", "102");
     Operations operations = OneKey.encoded(script);
     FrontierWalk pass = pass(operations, Policy.DROP, 1);
-    Outcome unused = pass.advance(92);
+    var _ = pass.advance(92);
     assertThat(pass.isExact()).isFalse();
     pass.rewind(80);
     assertThat(pass.isExact()).isTrue();

@@ -88,10 +88,10 @@ class SearchCostTest {
   private static String describe(SearchResult result, long before) {
     String answer =
         switch (result) {
-          case SearchResult.Linearizable unused -> "linearizable";
-          case SearchResult.NotLinearizable(int event, long unused, long unused2) ->
+          case SearchResult.Linearizable _ -> "linearizable";
+          case SearchResult.NotLinearizable(int event, long _, long unused2) ->
               "blocked at " + event;
-          case SearchResult.BudgetExceeded(boolean memory, int passed, long unused, long unused2) ->
+          case SearchResult.BudgetExceeded(boolean memory, int passed, long _, long unused2) ->
               "out of " + (memory ? "memory" : "time") + " after " + passed;
         };
     return answer + ", " + result.states() + " states, " + (result.peakBytes() - before) + " bytes";

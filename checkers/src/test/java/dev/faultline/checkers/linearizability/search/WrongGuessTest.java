@@ -95,7 +95,7 @@ class WrongGuessTest {
       } else if (processes.containsKey(operation)) {
         int process = processes.get(operation);
         busy.remove(process);
-        Script unused =
+        var _ =
             call.answer() == Call.Answer.REFUSED
                 ? script.fail(process, "compare-failed")
                 : call.result() instanceof Json.Null && !call.f().equals("read")

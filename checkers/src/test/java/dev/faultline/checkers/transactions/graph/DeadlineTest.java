@@ -81,8 +81,8 @@ class DeadlineTest {
     StrongComponents.Digraph path =
         new StrongComponents.Digraph(
             nodes,
-            unused -> 1,
-            (node, unused) -> {
+            _ -> 1,
+            (node, _) -> {
               visited[0]++;
               return (node + 1) % nodes;
             });
@@ -149,8 +149,7 @@ class DeadlineTest {
       int kind = cycle.kind(place);
       int[] seen = {0};
       if (kind != Dependency.PROCESS) { // Neighbouring steps of a process are told as one.
-        graph.visit(
-            cycle.node(place), (unused, target, kinds) -> seen[0] |= target == to ? kinds : 0);
+        graph.visit(cycle.node(place), (_, target, kinds) -> seen[0] |= target == to ? kinds : 0);
         assertThat(seen[0] & kind).as(cycle::toString).isEqualTo(kind);
       }
     }

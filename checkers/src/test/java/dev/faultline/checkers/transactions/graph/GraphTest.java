@@ -46,7 +46,7 @@ class GraphTest {
       int to = node;
       graph.visit(
           node + 1,
-          (unused, target, kinds) -> {
+          (_, target, kinds) -> {
             assertThat(target).isEqualTo(to);
             assertThat(kinds).isEqualTo(1 << to % 4);
           });
@@ -114,7 +114,7 @@ class GraphTest {
       DependencyGraph graph = inRealTime(invocations, completions);
       boolean[][] reached = new boolean[graph.nodes()][graph.nodes()];
       for (int node = 0; node < graph.nodes(); node++) {
-        graph.visit(node, (from, to, unused) -> reached[from][to] = true);
+        graph.visit(node, (from, to, _) -> reached[from][to] = true);
       }
       close(reached);
       for (int from = 0; from < count; from++) {

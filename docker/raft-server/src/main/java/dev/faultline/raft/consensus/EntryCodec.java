@@ -27,7 +27,7 @@ public final class EntryCodec {
   public static int sizeBytes(Entry entry) {
     return ENTRY_HEADER_BYTES
         + switch (entry.payload()) {
-          case Payload.NoOp unused -> 0;
+          case Payload.NoOp _ -> 0;
           case Payload.Command command -> sizeBytes(command);
         };
   }
@@ -35,7 +35,7 @@ public final class EntryCodec {
   public static void write(ByteBuffer out, Entry entry) {
     out.putLong(entry.index()).putLong(entry.term());
     switch (entry.payload()) {
-      case Payload.NoOp unused -> out.put(NO_OP);
+      case Payload.NoOp _ -> out.put(NO_OP);
       case Payload.Command command -> {
         out.put(COMMAND);
         writeCommand(out, command);

@@ -85,10 +85,9 @@ public record MemberChange(
       case REMOVE -> members.remove(node);
       case PROMOTE ->
           members.computeIfPresent(
-              node, (unused, m) -> new Member(node, m.since(), MemberType.VOTER, m.peerUrls()));
+              node, (_, m) -> new Member(node, m.since(), MemberType.VOTER, m.peerUrls()));
       case UPDATE ->
-          members.computeIfPresent(
-              node, (unused, m) -> new Member(node, m.since(), m.type(), urls));
+          members.computeIfPresent(node, (_, m) -> new Member(node, m.since(), m.type(), urls));
       case LEAD -> {}
     }
     return new MemberChange(action, null, member, List.copyOf(members.values()));
@@ -100,7 +99,7 @@ public record MemberChange(
 
   /** Returns the configuration that {@code entry} introduces, or null if it introduces none. */
   public static @Nullable Configuration configurationOf(Entry entry) {
-    if (!(entry.payload() instanceof Payload.Command(var unused, byte[] command))
+    if (!(entry.payload() instanceof Payload.Command(var _, byte[] command))
         || !isMemberChange(command)) {
       return null;
     }

@@ -157,9 +157,8 @@ final class Leader {
   void handle(NodeId from, RaftMessage.ToLeader message) {
     switch (message) {
       case RaftMessage.AppendResponse response -> onAppendResponse(from, response);
-      case RaftMessage.ForwardProposal(var unused, var command) ->
-          markAwaited(from, propose(command));
-      case RaftMessage.ReadIndexRequest(var unused, long token) -> onReadIndexRequest(from, token);
+      case RaftMessage.ForwardProposal(var _, var command) -> markAwaited(from, propose(command));
+      case RaftMessage.ReadIndexRequest(var _, long token) -> onReadIndexRequest(from, token);
     }
   }
 

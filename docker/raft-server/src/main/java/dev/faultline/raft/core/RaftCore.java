@@ -115,10 +115,10 @@ final class RaftCore implements Consensus, LeaderRoute {
       case RaftMessage.VoteRequest request -> elections.onVoteRequest(from, request);
       case RaftMessage.VoteResponse response -> elections.onVoteResponse(from, response);
       case RaftMessage.AppendRequest request -> follower.onAppendRequest(from, request);
-      case RaftMessage.ReadIndexResponse(var unused, long token, long index) ->
+      case RaftMessage.ReadIndexResponse(var _, long token, long index) ->
           reads.onReadIndex(token, replica.keeps(Rule.APPLY_BEFORE_READS) ? index : 0);
-      case RaftMessage.Stored(var unused, long index) -> follower.onLeaderPersisted(from, index);
-      case RaftMessage.MadeWay(var unused, NodeId successor) -> {
+      case RaftMessage.Stored(var _, long index) -> follower.onLeaderPersisted(from, index);
+      case RaftMessage.MadeWay(var _, NodeId successor) -> {
         if (from.equals(replica.leader())) {
           replica.becomeFollower(replica.term(), null);
           if (successor.equals(replica.self())) {
@@ -160,10 +160,10 @@ final class RaftCore implements Consensus, LeaderRoute {
       case RaftMessage.VoteRequest request ->
           replica.send(from, new RaftMessage.VoteResponse(term, false, request.preVote()));
       case RaftMessage.VoteResponse response -> elections.onVoteResponse(from, response);
-      case RaftMessage.ToLeader unused -> {}
-      case RaftMessage.ReadIndexResponse unused -> {}
-      case RaftMessage.Stored unused -> {}
-      case RaftMessage.MadeWay unused -> {}
+      case RaftMessage.ToLeader _ -> {}
+      case RaftMessage.ReadIndexResponse _ -> {}
+      case RaftMessage.Stored _ -> {}
+      case RaftMessage.MadeWay _ -> {}
     }
   }
 

@@ -112,14 +112,14 @@ public sealed interface RaftMessage extends Message {
     return Byte.BYTES
         + Long.BYTES
         + switch (this) {
-          case VoteRequest unused -> 2 * Long.BYTES + 1;
-          case VoteResponse unused -> 2;
+          case VoteRequest _ -> 2 * Long.BYTES + 1;
+          case VoteResponse _ -> 2;
           case AppendRequest request -> 4 * Long.BYTES + EntryCodec.sizeBytes(request.entries());
-          case AppendResponse unused -> 4 * Long.BYTES + 1;
+          case AppendResponse _ -> 4 * Long.BYTES + 1;
           case ForwardProposal forward -> EntryCodec.sizeBytes(forward.command());
-          case ReadIndexRequest unused -> Long.BYTES;
-          case ReadIndexResponse unused -> 2 * Long.BYTES;
-          case Stored unused -> 2 * Long.BYTES;
+          case ReadIndexRequest _ -> Long.BYTES;
+          case ReadIndexResponse _ -> 2 * Long.BYTES;
+          case Stored _ -> 2 * Long.BYTES;
           case MadeWay madeWay -> EntryCodec.sizeBytes(madeWay.successor());
         };
   }

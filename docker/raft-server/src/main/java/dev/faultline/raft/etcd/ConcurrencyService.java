@@ -178,7 +178,7 @@ public record ConcurrencyService(
       EtcdError errorIfDeleted,
       BiFunction<ResponseHeader, LeaderKey, T> toResponse) {
     var acquired = new CompletableFuture<T>();
-    var unused =
+    var _ =
         join(name, lease, value, errorIfDeleted)
             .whenComplete((entry, failure) -> {
               if (failure == null) {
@@ -233,7 +233,7 @@ public record ConcurrencyService(
               new QueueEntry(leaderKey.setRev(existing.getCreateRevision()).build(), header);
           return existing.getValue().equals(value)
               ? CompletableFuture.completedStage(before)
-              : updateValue(before.leaderKey(), value, errorIfDeleted).thenApply(unused -> before);
+              : updateValue(before.leaderKey(), value, errorIfDeleted).thenApply(_ -> before);
         });
   }
 
@@ -260,7 +260,7 @@ public record ConcurrencyService(
             }
           }
         };
-    var unused =
+    var _ =
         acquired.whenComplete((unused2, unused3) -> {
           store.removeListener(listener);
           if (acquired.isCancelled()) {
@@ -287,7 +287,7 @@ public record ConcurrencyService(
       CompletableFuture<?> acquired,
       EtcdError errorIfDeleted,
       Consumer<ResponseHeader> onAcquired) {
-    var unused =
+    var _ =
         etcd.txn(ifKeyExists(leaderKey, get(leaderKey.getKey())))
             .whenComplete((response, failure) -> {
               if (failure != null) {

@@ -41,7 +41,7 @@ final class Executor {
   private final LongPredicate leaseExists;
 
   Executor(KvTransaction transaction) {
-    this(transaction, unused -> false);
+    this(transaction, _ -> false);
   }
 
   Executor(KvTransaction transaction, LongPredicate leaseExists) {

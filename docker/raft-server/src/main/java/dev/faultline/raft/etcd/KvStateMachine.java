@@ -18,6 +18,7 @@ import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +179,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
       case Command.Compact(var request) -> {
         return after.compacted(request.getRevision());
       }
-      case Command.LeaseGrant unused when response instanceof LeaseGrantResponse granted ->
+      case Command.LeaseGrant _ when response instanceof LeaseGrantResponse granted ->
           leases.grant(granted.getID(), granted.getTTL(), appliedIndex);
       case Command.LeaseKeepAlive(var request) -> leases.renew(request.getID(), appliedIndex);
       case Command.LeaseRevoke(var request) -> leases.revoke(request.getID());
@@ -235,7 +236,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
         apply(expiry);
       }
     }
-    return commands;
+    return Collections.unmodifiableList(commands);
   }
 
   @Override

@@ -116,7 +116,7 @@ public record MembershipService(
     return calls
         .read(
             false,
-            unused ->
+            _ ->
                 node.status().members().members().stream()
                     .filter(
                         member -> cluster.identity().memberId(member.node(), member.since()) == id)

@@ -79,7 +79,7 @@ final class NodeCalls {
         serializable
             ? CompletableFuture.completedStage(null)
             : validateThen(this::checkServesClients, node::readIndex);
-    return ready.handle((unused, failure) -> {
+    return ready.handle((_, failure) -> {
       if (failure != null) {
         // Either error would be correct for a read; choose the more informative one.
         boolean leaderless = node.status().leader() == null;

@@ -22,7 +22,7 @@ final class UnknownProtoFields {
    */
   static long varint(Message message, int field) {
     return message.getUnknownFields().getField(field).getVarintList().stream()
-        .reduce(0L, (unused, last) -> last);
+        .reduce(0L, (_, last) -> last);
   }
 
   static boolean isSet(Message message, int field) {

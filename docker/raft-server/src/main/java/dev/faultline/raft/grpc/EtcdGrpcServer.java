@@ -118,7 +118,7 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
       }
       var stream = new CloseableCall<>(call);
       Runnable unregister = service.onLeaderLost(() -> stream.close(noLeader(), new Metadata()));
-      Context.current().addListener(unused -> unregister.run(), Runnable::run);
+      Context.current().addListener(_ -> unregister.run(), Runnable::run);
       return next.startCall(stream, headers);
     }
 

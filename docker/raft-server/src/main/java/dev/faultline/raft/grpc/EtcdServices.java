@@ -75,7 +75,7 @@ final class EtcdServices {
         unary(LeaseGrpc.getLeaseGrantMethod(), leases::grant),
         unary(LeaseGrpc.getLeaseRevokeMethod(), leases::revoke),
         unary(LeaseGrpc.getLeaseTimeToLiveMethod(), leases::timeToLive),
-        unary(LIST_LEASES, unused -> leases.list()),
+        unary(LIST_LEASES, _ -> leases.list()),
         streaming(
             LeaseGrpc.getLeaseKeepAliveMethod(),
             client -> new RequestResponseStream<>(client, leases::keepAlive)),
@@ -166,7 +166,7 @@ final class EtcdServices {
 
   /** Cancels {@code response} when the client cancels the current call. */
   private static <A> CompletableFuture<A> cancelledWithCall(CompletableFuture<A> response) {
-    Context.current().addListener(unused -> response.cancel(false), Runnable::run);
+    Context.current().addListener(_ -> response.cancel(false), Runnable::run);
     return response;
   }
 
@@ -174,7 +174,7 @@ final class EtcdServices {
       ConcurrencyService elections, LeaderRequest request, StreamObserver<LeaderResponse> client) {
     ((ServerCallStreamObserver<LeaderResponse>) client).setOnCancelHandler(() -> {});
     Runnable unsubscribe = elections.observe(request, client::onNext);
-    Context.current().addListener(unused -> unsubscribe.run(), Runnable::run);
+    Context.current().addListener(_ -> unsubscribe.run(), Runnable::run);
   }
 
   private static StreamObserver<WatchRequest> watch(

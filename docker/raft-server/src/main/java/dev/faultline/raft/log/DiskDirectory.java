@@ -44,7 +44,7 @@ public final class DiskDirectory implements LogDirectory {
    */
   private final FileChannel lock;
 
-  private LongConsumer syncNanosRecorder = unused -> {};
+  private LongConsumer syncNanosRecorder = _ -> {};
   private Duration syncDelay = Duration.ZERO;
 
   private DiskDirectory(Path path, FileChannel lock) {
@@ -84,7 +84,7 @@ public final class DiskDirectory implements LogDirectory {
       if (channel.tryLock() != null) {
         return channel;
       }
-    } catch (OverlappingFileLockException unused) {
+    } catch (OverlappingFileLockException _) {
       // This JVM holds the lock, which is the same error for the caller.
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -104,7 +104,7 @@ public final class DiskDirectory implements LogDirectory {
 
   @Override
   public LogDirectory withSyncListener(Runnable listener) {
-    return withSyncTimer(unused -> listener.run());
+    return withSyncTimer(_ -> listener.run());
   }
 
   public DiskDirectory withSyncDelay(Duration delay) {
@@ -252,7 +252,7 @@ public final class DiskDirectory implements LogDirectory {
       if (syncDelay.isPositive()) {
         try {
           Thread.sleep(syncDelay);
-        } catch (InterruptedException unused) {
+        } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           throw new ClosedByInterruptException(); // As an interrupted sync would.
         }

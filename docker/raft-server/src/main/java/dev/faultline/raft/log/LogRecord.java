@@ -38,7 +38,7 @@ sealed interface LogRecord {
           case Boot boot -> EntryCodec.sizeBytes(boot.node()) + Long.BYTES;
           case State(DurableState state) -> state.sizeBytes();
           case Append append -> EntryCodec.sizeBytes(append.entry());
-          case Start unused -> 2 * Long.BYTES;
+          case Start _ -> 2 * Long.BYTES;
         };
   }
 

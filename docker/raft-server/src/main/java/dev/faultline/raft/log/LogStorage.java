@@ -299,8 +299,8 @@ public final class LogStorage implements AutoCloseable {
         case LogRecord.State(DurableState durable) -> state = durable;
         case LogRecord.Append(Entry entry) ->
             written = new LogRecord.Start(entry.index(), entry.term());
-        case LogRecord.Boot unused -> {}
-        case LogRecord.Start unused -> {}
+        case LogRecord.Boot _ -> {}
+        case LogRecord.Start _ -> {}
       }
     }
   }

@@ -71,7 +71,7 @@ public final class Metrics {
   private void register(String name, String help, String type, String labels, Writer writer) {
     synchronized (families) {
       Family family =
-          families.computeIfAbsent(name, unused -> new Family(help, type, new LinkedHashMap<>()));
+          families.computeIfAbsent(name, _ -> new Family(help, type, new LinkedHashMap<>()));
       if (!family.type.equals(type) || family.members.putIfAbsent(labels, writer) != null) {
         throw new IllegalArgumentException(
             "metric %s{%s} is registered already, as a %s".formatted(name, labels, family.type));

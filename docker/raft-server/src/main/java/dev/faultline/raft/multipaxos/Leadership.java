@@ -92,13 +92,13 @@ final class Leadership {
   void handle(NodeId from, MultiPaxosMessage.ToProposer message) {
     switch (message) {
       case MultiPaxosMessage.Accepted response -> onAccepted(from, response);
-      case MultiPaxosMessage.ForwardProposal(var unused, var command) -> {
+      case MultiPaxosMessage.ForwardProposal(var _, var command) -> {
         // A duplicate would delay other proposals, and so cause more retransmissions.
         if (!pendingRequests.contains(Request.of(command))) {
           propose(command);
         }
       }
-      case MultiPaxosMessage.ReadRequest(var unused, long token) -> reads.add(from, token);
+      case MultiPaxosMessage.ReadRequest(var _, long token) -> reads.add(from, token);
     }
   }
 

@@ -82,11 +82,11 @@ public sealed interface MultiPaxosMessage extends Message {
               Long.BYTES + Integer.BYTES + accepted.slots().size() * Long.BYTES;
           case Learnt learnt -> EntryCodec.sizeBytes(learnt.chosen());
           case ForwardProposal forward -> EntryCodec.sizeBytes(forward.command());
-          case Prepare unused -> Long.BYTES;
-          case Refused unused -> Long.BYTES;
-          case LearnRequest unused -> Long.BYTES;
-          case ReadRequest unused -> Long.BYTES;
-          case ReadResponse unused -> 2 * Long.BYTES;
+          case Prepare _ -> Long.BYTES;
+          case Refused _ -> Long.BYTES;
+          case LearnRequest _ -> Long.BYTES;
+          case ReadRequest _ -> Long.BYTES;
+          case ReadResponse _ -> 2 * Long.BYTES;
         };
   }
 

@@ -83,8 +83,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
         disk.onPersisted(sequence);
         acceptor.discardUpTo(disk.durableSlot());
       }
-      case Input.Compact(long slot, long unused) ->
-          chosen.compact(Math.min(slot, disk.durableSlot()));
+      case Input.Compact(long slot, long _) -> chosen.compact(Math.min(slot, disk.durableSlot()));
       case Input.SnapshotReceived(Snapshot snapshot) -> arrived = snapshot;
       case Input.TransferLeadership() -> {} // No leadership transfer: the others time out.
     }
@@ -95,16 +94,16 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case MultiPaxosMessage.Prepare request -> acceptor.onPrepare(from, request);
       case MultiPaxosMessage.Promise promise -> onPromise(from, promise);
       case MultiPaxosMessage.Accept request -> acceptor.onAccept(from, request);
-      case MultiPaxosMessage.LearnRequest(var unused, long slot) -> acceptor.sendChosen(from, slot);
+      case MultiPaxosMessage.LearnRequest(var _, long slot) -> acceptor.sendChosen(from, slot);
       case MultiPaxosMessage.Learnt learnt -> {
         acceptor.onLearnt(from, learnt);
         if (preparePhase != null) { // The sender promises once this node has caught up.
           preparePhase.sendPrepare(from);
         }
       }
-      case MultiPaxosMessage.ReadResponse(var unused, long token, long slot) ->
+      case MultiPaxosMessage.ReadResponse(var _, long token, long slot) ->
           reads().onReadIndex(token, slot);
-      case MultiPaxosMessage.Refused(var unused, long promised) -> {
+      case MultiPaxosMessage.Refused(var _, long promised) -> {
         observeNumber(promised);
         if (leadership != null) {
           leadership.onRefused(promised);

@@ -57,7 +57,7 @@ final class PreparePhase {
     NavigableMap<Long, List<Proposal<Entry>>> bySlot = new TreeMap<>();
     for (List<Proposal<Entry>> accepted : promises.values()) {
       for (Proposal<Entry> each : accepted) {
-        bySlot.computeIfAbsent(each.value().index(), unused -> new ArrayList<>()).add(each);
+        bySlot.computeIfAbsent(each.value().index(), _ -> new ArrayList<>()).add(each);
       }
     }
     long lastSlot = bySlot.isEmpty() ? 0 : bySlot.lastKey();

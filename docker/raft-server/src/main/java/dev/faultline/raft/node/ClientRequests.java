@@ -58,7 +58,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
       return rejectProposal(Reason.TOO_MANY_REQUESTS);
     }
     var result = new CompletableFuture<R>();
-    var unused =
+    var _ =
         result.whenComplete((unused2, unused3) -> {
           proposalPermits.release();
           proposalBytePermits.release(command.length);
@@ -78,7 +78,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
       return CompletableFuture.failedStage(new DroppedException(Reason.TOO_MANY_REQUESTS, false));
     }
     var result = new CompletableFuture<Long>();
-    var unused = result.whenComplete((unused2, unused3) -> readPermits.release());
+    var _ = result.whenComplete((unused2, unused3) -> readPermits.release());
     submit(new NodeEvent.ReadRequested<>(result));
     return result;
   }

@@ -136,7 +136,7 @@ public final class Node<R> {
       case NodeEvent.ReadRequested<R> read -> new Input.Read(reads.add(read.answer()));
       case NodeEvent.Persisted<R> persisted -> new Input.Persisted(persisted.sequence());
       case NodeEvent.Compacted<R> done -> snapshots.written(done, nowNanos);
-      case NodeEvent.ShuttingDown<R> unused -> new Input.TransferLeadership();
+      case NodeEvent.ShuttingDown<R> _ -> new Input.TransferLeadership();
     };
   }
 
@@ -237,10 +237,10 @@ public final class Node<R> {
           proposed.answer().completeExceptionally(new DroppedException(Reason.STOPPED, true));
       case NodeEvent.ReadRequested<R> read ->
           read.answer().completeExceptionally(new DroppedException(Reason.STOPPED, false));
-      case NodeEvent.MessageReceived<R> unused -> {}
-      case NodeEvent.Persisted<R> unused -> {}
-      case NodeEvent.Compacted<R> unused -> {}
-      case NodeEvent.ShuttingDown<R> unused -> {}
+      case NodeEvent.MessageReceived<R> _ -> {}
+      case NodeEvent.Persisted<R> _ -> {}
+      case NodeEvent.Compacted<R> _ -> {}
+      case NodeEvent.ShuttingDown<R> _ -> {}
     }
   }
 

@@ -86,7 +86,7 @@ public final class NodeMetrics {
     transfers
         .computeIfAbsent(
             direction + peer,
-            unused ->
+            _ ->
                 metrics.counter(
                     "etcd_network_snapshot_" + direction + "_success",
                     "Total number of successful snapshot " + direction + "s",

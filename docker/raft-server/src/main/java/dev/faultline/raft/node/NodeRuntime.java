@@ -198,7 +198,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       if (waitNanos == 0) {
         eventLoop.execute(work);
       } else {
-        var unused = eventLoop.schedule(work, waitNanos, TimeUnit.NANOSECONDS);
+        var _ = eventLoop.schedule(work, waitNanos, TimeUnit.NANOSECONDS);
       }
     }
   }
@@ -310,8 +310,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
 
   /** Shuts down the event loop and waits for it to terminate. */
   private static void end(EventLoop eventLoop) {
-    var unused =
-        eventLoop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = eventLoop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   @Override

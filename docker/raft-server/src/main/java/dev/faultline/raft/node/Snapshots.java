@@ -110,7 +110,7 @@ public final class Snapshots {
   void onApplied(Entry entry) {
     appliedIndex = entry.index();
     appliedBytes += ENTRY_BYTES;
-    if (entry.payload() instanceof Payload.Command(var unused, byte[] command)) {
+    if (entry.payload() instanceof Payload.Command(var _, byte[] command)) {
       appliedBytes += command.length;
     }
     if (appliedBytes - marks.getLast().appliedBytes()
@@ -278,7 +278,7 @@ public final class Snapshots {
       return Byte.BYTES
           + switch (this) {
             case Part part -> 3 * Long.BYTES + 2 * Integer.BYTES + Byte.BYTES + part.bytes().length;
-            case Wanted unused -> Long.BYTES + Integer.BYTES;
+            case Wanted _ -> Long.BYTES + Integer.BYTES;
           };
     }
 

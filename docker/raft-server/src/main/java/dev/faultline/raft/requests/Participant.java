@@ -160,7 +160,7 @@ public abstract class Participant {
     while (appliedIndex < end) {
       Entry entry = log.entryAt(++appliedIndex);
       boolean duplicate = false;
-      if (entry.payload() instanceof Payload.Command(ProposalId id, var unused)) {
+      if (entry.payload() instanceof Payload.Command(ProposalId id, var _)) {
         duplicate = sessions.recordAndCheckDuplicate(id) && skipsDuplicate(id);
         proposals.onApplied(id);
       }

@@ -193,7 +193,7 @@ final class ServerOptions {
       if (!age.isNegative()) {
         return age.isZero() ? AutoCompaction.NEVER : AutoCompaction.olderThan(age);
       }
-    } catch (DateTimeParseException | NumberFormatException unused) {
+    } catch (DateTimeParseException | NumberFormatException _) {
       // Reported below.
     }
     throw new IllegalArgumentException(
@@ -211,7 +211,7 @@ final class ServerOptions {
       if (address.hasPort() && !address.getHost().isEmpty()) {
         return address;
       }
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       // Reported below, with the same message as other malformed addresses.
     }
     throw new IllegalArgumentException("'" + text + "' is not an address of the form host:port");

@@ -81,7 +81,7 @@ public final class CertificateAuthority {
 
   public static CertificateAuthority create(String name, Instant notBefore, Instant notAfter) {
     SecureRandom random = new SecureRandom();
-    return create(name, notBefore, notAfter, unused -> random);
+    return create(name, notBefore, notAfter, _ -> random);
   }
 
   /**

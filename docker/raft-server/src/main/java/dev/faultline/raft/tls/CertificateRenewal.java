@@ -33,7 +33,7 @@ public final class CertificateRenewal implements AutoCloseable {
   public CertificateRenewal(List<Tls> endpoints, InstantSource clock) {
     this.ends = List.copyOf(endpoints);
     this.clock = clock;
-    var unused =
+    var _ =
         executor.scheduleWithFixedDelay(
             this::renewIfChanged, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }

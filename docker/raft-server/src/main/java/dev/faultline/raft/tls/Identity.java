@@ -96,7 +96,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       byte[] bytes = block.label().equals(PRIVATE_KEY) ? block.bytes() : toPkcs8(block, publicKey);
       return KeyFactory.getInstance(publicKey.getAlgorithm())
           .generatePrivate(new PKCS8EncodedKeySpec(bytes));
-    } catch (GeneralSecurityException | IllegalArgumentException unused) {
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
       throw file.error("no key of the kind that its certificate has, " + publicKey.getAlgorithm());
     }
   }
@@ -126,7 +126,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       signature.initVerify(publicKey);
       signature.update(testData);
       return signature.verify(signed);
-    } catch (GeneralSecurityException unused) {
+    } catch (GeneralSecurityException _) {
       return false;
     }
   }

@@ -29,7 +29,7 @@ final class FrameCodec {
 
   /** A decoder that rejects every message, for connections that expect only pongs. */
   static final Function<ByteBuffer, Message> NO_MESSAGES =
-      unused -> {
+      _ -> {
         throw new IllegalArgumentException("no message is expected here");
       };
 
@@ -38,9 +38,8 @@ final class FrameCodec {
   static int sizeBytes(PeerFrame frame) {
     return HEADER_BYTES
         + switch (frame) {
-          case PeerFrame.Ping(long unused, int paddingBytes) ->
-              Byte.BYTES + Long.BYTES + paddingBytes;
-          case PeerFrame.Pong unused -> Byte.BYTES + Long.BYTES;
+          case PeerFrame.Ping(long _, int paddingBytes) -> Byte.BYTES + Long.BYTES + paddingBytes;
+          case PeerFrame.Pong _ -> Byte.BYTES + Long.BYTES;
           case PeerFrame.Data(var message) -> message.sizeBytes();
         };
   }

@@ -51,7 +51,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
     ByteBuf hello = context.alloc().ioBuffer();
     new Handshake.Hello(Handshake.VERSION, Handshake.PEER, clusterId, config.self(), peer)
         .write(hello);
-    var unused = context.writeAndFlush(hello, context.voidPromise());
+    var _ = context.writeAndFlush(hello, context.voidPromise());
     long pingNanos = config.timing().pingInterval().toNanos();
     pingTask =
         context
@@ -65,7 +65,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
       close(context, "no answer for " + config.timing().idleTimeout());
     } else if (handshakeAccepted) {
       PeerFrame ping = new PeerFrame.Ping(System.nanoTime(), 0);
-      var unused =
+      var _ =
           context.writeAndFlush(FrameCodec.encode(context.alloc(), ping), context.voidPromise());
     }
   }
@@ -100,7 +100,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
   private void close(ChannelHandlerContext context, String reason) {
     closeReason = reason;
-    var unused = context.close();
+    var _ = context.close();
   }
 
   @Override

@@ -171,7 +171,7 @@ final class PeerAcceptor {
     private void sendPong(ChannelHandlerContext context, long token) {
       lastResponseNanos = System.nanoTime();
       ByteBuf pong = FrameCodec.encode(context.alloc(), new PeerFrame.Pong(token));
-      var unused = context.writeAndFlush(pong, context.voidPromise());
+      var _ = context.writeAndFlush(pong, context.voidPromise());
     }
 
     @Override
@@ -189,7 +189,7 @@ final class PeerAcceptor {
           log.warn("closed {}: {}", context.channel().remoteAddress(), e.getMessage());
         }
         state = State.REFUSED;
-        var unused = context.close();
+        var _ = context.close();
       }
     }
 
@@ -212,7 +212,7 @@ final class PeerAcceptor {
       lastResponseNanos = System.nanoTime();
       if (refusal.isEmpty()) {
         warnIfMembersDiffer(context, hello);
-        var unused = context.writeAndFlush(response, context.voidPromise());
+        var _ = context.writeAndFlush(response, context.voidPromise());
       } else {
         warnings.warn(context.channel().remoteAddress(), "refused: " + refusal);
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
@@ -255,8 +255,8 @@ final class PeerAcceptor {
         throws ProtocolException {
       switch (frame) {
         case null -> {} // The frame is incomplete.
-        case PeerFrame.Ping(long token, int unused) -> sendPong(context, token);
-        case PeerFrame.Pong unused -> throw new ProtocolException("a dialler sends pongs");
+        case PeerFrame.Ping(long token, int _) -> sendPong(context, token);
+        case PeerFrame.Pong _ -> throw new ProtocolException("a dialler sends pongs");
         case PeerFrame.Data(var message) -> {
           if (from == null) {
             throw new ProtocolException("a probe sends messages");
@@ -279,7 +279,7 @@ final class PeerAcceptor {
         // The peer reconnects. Its messages are lost, which the protocol tolerates.
         log.error("closed {} after a fault", context.channel().remoteAddress(), cause);
       }
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 
@@ -327,7 +327,7 @@ final class PeerAcceptor {
       in.skipBytes(in.readableBytes());
       warnings.warn(
           context.channel().remoteAddress(), "refused: it does not speak TLS, as this node does");
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

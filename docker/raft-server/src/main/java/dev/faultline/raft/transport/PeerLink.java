@@ -149,7 +149,7 @@ final class PeerLink {
                 })
             .connect(address);
     latestChannel = attempt.channel();
-    attempt.addListener(unused -> {
+    attempt.addListener(_ -> {
       if (!attempt.isSuccess()) {
         onDisconnected(String.valueOf(attempt.cause().getMessage()), false);
       }
@@ -194,7 +194,7 @@ final class PeerLink {
   }
 
   private void redialAfter(Duration delay) {
-    var unused = loop.schedule(this::start, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(this::start, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   void send(Message message) {
@@ -241,13 +241,13 @@ final class PeerLink {
     } finally {
       batch.clear();
     }
-    var unused = channel.write(buffer.writerIndex(sizeBytes), channel.voidPromise());
+    var _ = channel.write(buffer.writerIndex(sizeBytes), channel.voidPromise());
   }
 
   void close() {
     closed = true;
     if (latestChannel != null) {
-      var unused = latestChannel.close();
+      var _ = latestChannel.close();
     }
   }
 

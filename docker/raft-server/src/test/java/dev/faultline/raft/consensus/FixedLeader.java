@@ -55,11 +55,10 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
         case Input.Propose(long sequence, byte[] command) -> proposals().propose(sequence, command);
         case Input.Read(long token) -> reads().read(token);
         case Input.Persisted(long lastIndex) -> durable = lastIndex;
-        case Input.Compact unused ->
+        case Input.Compact _ -> throw new IllegalStateException("this protocol makes no snapshots");
+        case Input.SnapshotReceived _ ->
             throw new IllegalStateException("this protocol makes no snapshots");
-        case Input.SnapshotReceived unused ->
-            throw new IllegalStateException("this protocol makes no snapshots");
-        case Input.TransferLeadership unused -> {}
+        case Input.TransferLeadership _ -> {}
       }
     }
     proposals().sendPending(this);
@@ -117,7 +116,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
   private void apply() {
     while (applied < decided()) {
       Entry entry = log.get((int) applied++);
-      if (entry.payload() instanceof Payload.Command(ProposalId id, var unused)) {
+      if (entry.payload() instanceof Payload.Command(ProposalId id, var _)) {
         emit(new Effect.Apply(entry, sessions.recordAndCheckDuplicate(id)));
         proposals().onApplied(id);
       }

@@ -226,12 +226,12 @@ final class Conversation {
           }
           tellApplied(entry);
         }
-        case Effect.ProposalDropped(var unused, boolean definite) ->
+        case Effect.ProposalDropped(var _, boolean definite) ->
             lines.add(id + " gives a proposal up" + (definite ? "" : "; it may take effect yet"));
-        case Effect.RoleChanged unused -> {}
-        case Effect.Appended unused -> {}
-        case Effect.ReadReady unused -> {}
-        case Effect.ReadDropped unused -> {}
+        case Effect.RoleChanged _ -> {}
+        case Effect.Appended _ -> {}
+        case Effect.ReadReady _ -> {}
+        case Effect.ReadDropped _ -> {}
       }
     }
 

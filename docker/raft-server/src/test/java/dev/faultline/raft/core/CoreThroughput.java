@@ -81,7 +81,7 @@ final class CoreThroughput {
             deliveries.addLast(new Delivery(to, new Input.Receive(id, message)));
         case Effect.Persist persist ->
             deliveries.addLast(new Delivery(id, new Input.Persisted(persist.sequence())));
-        case Effect.Apply(Entry entry, var unused) -> {
+        case Effect.Apply(Entry entry, var _) -> {
           if (id.equals(proposer) && entry.payload() instanceof Payload.Command) {
             applied++;
           }

@@ -47,7 +47,7 @@ public final class LocalNode {
 
     /** Does {@code what} in the step in which the proposal is applied, if it is. */
     void onceApplied(Runnable what) {
-      var unused = answer.thenRun(what);
+      var _ = answer.thenRun(what);
     }
 
     public Fate fate() {
@@ -362,7 +362,7 @@ public final class LocalNode {
                             || group.isOnQuorumOfDisks(applied, members()));
         case Effect.ProposalDropped(long sequence, boolean definite) when definite ->
             group.oracle().refuses(id, incarnation, sequence);
-        case Effect.RoleChanged(Role role, long term, var unused) when role == Role.LEADER ->
+        case Effect.RoleChanged(Role role, long term, var _) when role == Role.LEADER ->
             group.oracle().leads(id, term, log);
         default -> {}
       }

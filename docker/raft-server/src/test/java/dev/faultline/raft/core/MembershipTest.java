@@ -296,7 +296,7 @@ class MembershipTest {
     LocalNode.Proposal proposal = node.change(change);
     group.runUntil(change.toString(), () -> proposal.fate() == Fate.APPLIED, SOON);
     for (Entry entry : node.log().reversed()) {
-      if (entry.payload() instanceof Entry.Payload.Command(var unused, byte[] command)
+      if (entry.payload() instanceof Entry.Payload.Command(var _, byte[] command)
           && MemberChange.isMemberChange(command)
           && MemberChange.read(command).member().equals(change.member())) {
         return MemberChange.read(command).refusal();

@@ -138,7 +138,7 @@ public final class SafetyOracle {
       broken(node + " applies entry " + entry.index() + ", which no quorum has on disk");
     }
     applied.add(new Applied(entry, duplicate, nodeTerm));
-    if (entry.payload() instanceof Payload.Command(ProposalId id, var unused) && !duplicate) {
+    if (entry.payload() instanceof Payload.Command(ProposalId id, var _) && !duplicate) {
       takesEffect(Identity.of(id));
     }
   }
@@ -199,7 +199,7 @@ public final class SafetyOracle {
   private static Object identity(Payload payload) {
     return switch (payload) {
       case Payload.NoOp noOp -> noOp;
-      case Payload.Command(ProposalId id, var unused) -> id;
+      case Payload.Command(ProposalId id, var _) -> id;
     };
   }
 }

@@ -88,13 +88,13 @@ public final class Trace {
                   append.commitIndex(),
                   round(append.round()));
       case RaftMessage.AppendResponse answer -> describe(answer) + round(answer.round());
-      case RaftMessage.ForwardProposal(var unused, Payload.Command command) ->
+      case RaftMessage.ForwardProposal(var _, Payload.Command command) ->
           "a client proposes " + describe(command);
-      case RaftMessage.ReadIndexRequest(var unused, long token) ->
+      case RaftMessage.ReadIndexRequest(var _, long token) ->
           "how far must read " + token + " have come?";
-      case RaftMessage.ReadIndexResponse(var unused, long token, long index) ->
+      case RaftMessage.ReadIndexResponse(var _, long token, long index) ->
           "read " + token + " must have come to " + index;
-      case RaftMessage.Stored(var unused, long index) -> "my disk has all up to " + index;
+      case RaftMessage.Stored(var _, long index) -> "my disk has all up to " + index;
       case RaftMessage.MadeWay(long term, NodeId successor) ->
           "I lead term " + term + " no more; " + successor + " shall stand";
     };

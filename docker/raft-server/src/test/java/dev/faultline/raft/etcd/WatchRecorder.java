@@ -29,7 +29,7 @@ final class WatchRecorder implements WatchClient, StreamObserver<WatchResponse> 
 
   @Override
   public synchronized void send(WatchResponse response) {
-    List<String> watch = lines.computeIfAbsent(response.getWatchId(), unused -> new ArrayList<>());
+    List<String> watch = lines.computeIfAbsent(response.getWatchId(), _ -> new ArrayList<>());
     if (response.getEventsCount() == 0) {
       watch.add(SideBySideIT.text(response));
     }

@@ -87,7 +87,7 @@ class EtcdGrpcServerTest {
   void stop() {
     channels.forEach(ManagedChannel::shutdownNow);
     server.close();
-    var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   @Test

@@ -54,7 +54,7 @@ class FaultyDiskTest {
         storage.write(BATCH);
         disk.completeSyncs();
       }
-      var unused = disk.damage(random, name -> true);
+      var _ = disk.damage(random, name -> true);
       assertThat(disk.isDamaged()).isTrue();
       assertThatThrownBy(this::open).isInstanceOf(CorruptLogException.class);
       disk.repair();

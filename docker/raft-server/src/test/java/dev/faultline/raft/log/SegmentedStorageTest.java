@@ -145,7 +145,7 @@ class SegmentedStorageTest {
     var syncs = new AtomicLong();
     LogStorage.Opened opened =
         open(
-            DiskDirectory.open(directory()).withSyncTimer(unused -> syncs.incrementAndGet()),
+            DiskDirectory.open(directory()).withSyncTimer(_ -> syncs.incrementAndGet()),
             NodePolicy.SOUND);
     try (LogStorage storage = opened.storage()) {
       long before = syncs.get();
@@ -421,7 +421,7 @@ class SegmentedStorageTest {
                 + entry.term()
                 + " "
                 + switch (entry.payload()) {
-                  case Payload.NoOp unused -> "no-op";
+                  case Payload.NoOp _ -> "no-op";
                   case Payload.Command command ->
                       new String(command.command(), StandardCharsets.UTF_8);
                 })

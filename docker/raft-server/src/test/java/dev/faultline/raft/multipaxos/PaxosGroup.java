@@ -37,7 +37,7 @@ public final class PaxosGroup {
   private final Deque<Letter> network = new ArrayDeque<>();
   private final List<String> applied = new ArrayList<>();
   private final List<Letter> lostLetters = new ArrayList<>();
-  private Predicate<Letter> lost = unused -> false;
+  private Predicate<Letter> lost = _ -> false;
   private long nowNanos;
 
   /** Makes {@code size} nodes that go by {@code policy}, none of which leads yet. */
@@ -68,7 +68,7 @@ public final class PaxosGroup {
 
   /** Loses nothing from now on. */
   public void heal() {
-    lose(unused -> false);
+    lose(_ -> false);
   }
 
   /** Lets the lost messages that {@code which} holds for arrive after all. */
@@ -213,19 +213,19 @@ public final class PaxosGroup {
           step(new Input.Persisted(persist.sequence()));
         }
         case Effect.Apply(Entry entry, boolean duplicate) -> apply(entry, duplicate);
-        case Effect.ReadReady(var unused, long slot) -> readsReady.add(slot);
-        case Effect.SendSnapshot unused -> {}
-        case Effect.Appended unused -> {}
-        case Effect.ProposalDropped unused -> {}
-        case Effect.ReadDropped unused -> {}
-        case Effect.RoleChanged unused -> {}
+        case Effect.ReadReady(var _, long slot) -> readsReady.add(slot);
+        case Effect.SendSnapshot _ -> {}
+        case Effect.Appended _ -> {}
+        case Effect.ProposalDropped _ -> {}
+        case Effect.ReadDropped _ -> {}
+        case Effect.RoleChanged _ -> {}
       }
     }
 
     private void apply(Entry entry, boolean duplicate) {
       appliedSlot = entry.index();
       String command =
-          entry.payload() instanceof Payload.Command(var unused, byte[] bytes)
+          entry.payload() instanceof Payload.Command(var _, byte[] bytes)
               ? new String(bytes, StandardCharsets.UTF_8) + (duplicate ? " again" : "")
               : "-";
       if (appliedSlot > applied.size()) {

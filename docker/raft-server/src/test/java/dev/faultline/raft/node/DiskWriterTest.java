@@ -65,8 +65,8 @@ class DiskWriterTest {
         policy,
         Runnable::run,
         persisted::add,
-        unused -> {},
-        (message, unused) -> fatalErrors.add(message));
+        _ -> {},
+        (message, _) -> fatalErrors.add(message));
   }
 
   private void awaitProceed() {

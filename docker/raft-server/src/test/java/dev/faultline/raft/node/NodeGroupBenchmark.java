@@ -71,7 +71,7 @@ final class NodeGroupBenchmark {
     while (System.nanoTime() - startNanos < duration.toNanos()) {
       permits.acquire();
       long sentNanos = System.nanoTime();
-      var unused =
+      var _ =
           request
               .send()
               .whenComplete((unused2, error) -> {

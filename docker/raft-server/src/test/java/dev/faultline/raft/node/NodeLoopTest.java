@@ -46,14 +46,14 @@ class NodeLoopTest {
   private final List<Input> inputs = new CopyOnWriteArrayList<>();
   private final List<String> carriedOut = new CopyOnWriteArrayList<>();
   private long deadlineNanos = Long.MAX_VALUE;
-  private NodeLoop<Integer> loop = loop(true, unused -> List.of());
+  private NodeLoop<Integer> loop = loop(true, _ -> List.of());
 
   @Test
   void carriesEffectsOutInTheirOrder() {
     var message = new RaftMessage.VoteResponse(3, true, false);
     start(
         true,
-        unused ->
+        _ ->
             List.of(
                 new Effect.Send(PEER, message),
                 new Effect.Persist(1, null, null, List.of()),
@@ -81,7 +81,7 @@ class NodeLoopTest {
   void skipsDuplicatesAndNoOps() {
     start(
         true,
-        unused ->
+        _ ->
             List.of(
                 new Effect.Apply(new Entry(1, 1, new Payload.NoOp()), false),
                 new Effect.Apply(command(2, 1, "a"), false),
@@ -109,7 +109,7 @@ class NodeLoopTest {
     var old = new ProposalId(SELF, INCARNATION - 1, 1, 1);
     start(
         true,
-        unused ->
+        _ ->
             List.of(
                 new Effect.Apply(new Entry(1, 1, new Payload.Command(old, bytes("old"))), false)));
 

@@ -177,7 +177,7 @@ public final class Participant<V> {
     }
 
     public void accepted(NodeId acceptor, Proposal<V> proposal) {
-      Set<NodeId> all = acceptors.computeIfAbsent(proposal.number(), unused -> new TreeSet<>());
+      Set<NodeId> all = acceptors.computeIfAbsent(proposal.number(), _ -> new TreeSet<>());
       all.add(acceptor);
       if (all.size() >= majority) {
         chosen = proposal.value();

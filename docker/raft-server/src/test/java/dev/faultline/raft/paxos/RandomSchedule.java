@@ -122,7 +122,7 @@ final class RandomSchedule {
   }
 
   private void accepted(NodeId node, Proposal<String> proposal) {
-    Collection<NodeId> by = acceptances.computeIfAbsent(proposal, unused -> new TreeSet<>());
+    Collection<NodeId> by = acceptances.computeIfAbsent(proposal, _ -> new TreeSet<>());
     by.add(node);
     if (by.size() >= all.quorum()) {
       chosen.add(proposal.value());

@@ -20,7 +20,7 @@ record Etcdctl(List<String> flags) {
     boolean found;
     try {
       found = new ProcessBuilder("etcdctl", "version").start().waitFor() == 0;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       found = false;
     }
     assumeTrue(found, "no etcdctl on the path (Debian: apt-get install etcd-client)");

@@ -130,7 +130,7 @@ class JetcdSideBySideIT {
       client.getKVClient().put(text("a"), text("1")).get();
       WatchOption everything =
           WatchOption.builder().withRevision(2).withPrevKV(true).isPrefix(true).build();
-      try (var unused =
+      try (var _ =
           client
               .getWatchClient()
               .watch(
@@ -153,7 +153,7 @@ class JetcdSideBySideIT {
       }
       client.getKVClient().compact(4).get();
       CompletableFuture<String> refused = new CompletableFuture<>();
-      try (var unused =
+      try (var _ =
           client
               .getWatchClient()
               .watch(

@@ -46,7 +46,7 @@ class MainTest {
 
   @Test
   void refusesADataDirectoryThatIsInUse() throws Exception {
-    try (NodeServer unused = startNode()) {
+    try (var _ = startNode()) {
       assertThat(run("--data-dir=" + dir)).isEqualTo(ServerExitCode.CANNOT_START);
       assertThat(errors()).contains(dir.toString(), "in use by another server");
     }

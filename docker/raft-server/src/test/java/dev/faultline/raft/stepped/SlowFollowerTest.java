@@ -112,7 +112,7 @@ class SlowFollowerTest {
         < leader.status().lastLogIndex() - moments * writesEachMilli) {
       assertThat(cluster.nowNanos()).isLessThan(Duration.ofMinutes(1).toNanos());
       for (int i = 0; i < writesEachMilli; i++) {
-        var unused = leader.etcd().put(put(i, ByteString.EMPTY));
+        var _ = leader.etcd().put(put(i, ByteString.EMPTY));
       }
       cluster.run(STEP);
     }

@@ -52,8 +52,7 @@ class FrameCodecTest {
 
   @Test
   void drawsEveryKindOfMessage() {
-    Stream<Class<?>> kinds =
-        IntStream.range(0, ROUNDS).mapToObj(unused -> randomMessage().getClass());
+    Stream<Class<?>> kinds = IntStream.range(0, ROUNDS).mapToObj(_ -> randomMessage().getClass());
 
     assertThat(kinds.distinct())
         .hasSameElementsAs(
@@ -212,7 +211,7 @@ class FrameCodecTest {
 
   private List<Entry> entries() {
     return IntStream.range(0, random.nextInt(5))
-        .mapToObj(unused ->
+        .mapToObj(_ ->
             new Entry(
                 random.nextLong(),
                 random.nextLong(),

@@ -56,7 +56,7 @@ final class CampaignOutput {
     if (keep != null && keep < 1) {
       throw command.usageError("--keep must be at least 1, not " + keep);
     }
-    long unused = parseKeepSizeBytes();
+    var _ = parseKeepSizeBytes();
   }
 
   private long parseKeepSizeBytes() {

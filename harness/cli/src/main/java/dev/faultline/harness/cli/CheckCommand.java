@@ -175,7 +175,7 @@ final class CheckCommand extends FaultlineCommand {
             .note(
                 "checking each file alone; if they are the clients of one history, pass their directory");
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Checking the files reports the error.
     }
   }

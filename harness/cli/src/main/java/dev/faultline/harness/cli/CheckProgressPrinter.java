@@ -31,7 +31,7 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
   CheckProgressPrinter(PrintWriter err, Path file) {
     this.err = err;
     this.file = file;
-    var unused =
+    var _ =
         timer.scheduleAtFixedRate(
             this::printProgress, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
     try {
@@ -50,7 +50,7 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
   /** Stops printing progress and removes the shutdown hook. Idempotent. */
   @Override
   public void close() {
-    var unused = timer.shutdownNow();
+    var _ = timer.shutdownNow();
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException unused2) {

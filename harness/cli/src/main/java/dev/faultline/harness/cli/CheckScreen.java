@@ -243,7 +243,7 @@ record CheckScreen(PrintWriter out, int width) {
     Budget budget = new Budget(Duration.ofMillis(500), Budget.standard().memoryBytes());
     return history
         .origin()
-        .flatMap(unused ->
+        .flatMap(_ ->
             Optional.ofNullable(requestedModel)
                 .or(() -> ModelTable.recognise(history).candidateNames().stream().findFirst()))
         .map(name -> name + (name.contains("=") ? "," : "=") + "found")

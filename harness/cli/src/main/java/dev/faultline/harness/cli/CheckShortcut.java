@@ -31,7 +31,7 @@ final class CheckShortcut {
       if (isPositional(argument)) {
         try {
           files.add(Path.of(argument));
-        } catch (InvalidPathException unused) {
+        } catch (InvalidPathException _) {
           return null;
         }
       } else if (!options.add(argument)) {

@@ -174,7 +174,7 @@ record CommandHelp(CommandSpec command) {
             option.group() == null || option.group().heading() == null
                 ? ungrouped
                 : option.group().heading();
-        sections.computeIfAbsent(heading, unused -> new ArrayList<>()).add(option);
+        sections.computeIfAbsent(heading, _ -> new ArrayList<>()).add(option);
       }
     }
     sections.values().removeIf(List::isEmpty);

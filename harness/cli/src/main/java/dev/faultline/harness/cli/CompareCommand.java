@@ -148,7 +148,7 @@ final class CompareCommand extends FaultlineCommand {
         new ComparisonRunner(
             plan, rounds, AUTO.equals(runs), limits, directory, new Progress(screen));
     screen.progress("comparing " + String.join(", ", plan.systemNames()) + "; seed " + plan.seed());
-    try (GracefulExit unused = new GracefulExit(runner::interrupt)) {
+    try (GracefulExit _ = new GracefulExit(runner::interrupt)) {
       if (answerStep.isPresent()) {
         screen.progress("comparing the answers to the same requests");
         runner.compareAnswers(answerStep.get());

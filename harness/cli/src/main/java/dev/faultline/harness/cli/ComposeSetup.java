@@ -80,7 +80,7 @@ record ComposeSetup(List<Path> files) {
                         return Optional.of(
                             images.resolve(
                                 new ImageReference(name, Optional.empty(), /* mayPull= */ false)));
-                      } catch (EnvironmentException unused) {
+                      } catch (EnvironmentException _) {
                         notes.accept(
                             "the image "
                                 + name

@@ -156,7 +156,7 @@ final class ConfirmCommand extends FaultlineCommand {
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
     Workers workers = Workers.perCore(output::note);
-    try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
+    try (GracefulExit _ = new GracefulExit(() -> stopSignal.complete(true));
         workers) {
       FixCheck.Result result =
           check.execute(runs, workers, stopSignal, soFar -> showProgress(soFar, output));

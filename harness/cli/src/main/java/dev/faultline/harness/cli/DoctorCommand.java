@@ -109,7 +109,7 @@ final class DoctorCommand extends FaultlineCommand {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(control.applyTo(given)), out, List.of())) {
       printLine("control", control.expectation() + " …");
       Run run = new Run(setup.request(), RunListener.SILENT);
-      try (GracefulExit unused = new GracefulExit(run::interrupt)) {
+      try (GracefulExit _ = new GracefulExit(run::interrupt)) {
         RunReport report = run.execute();
         if (report.exitCode() == ExitCode.INTERRUPTED) {
           return ExitCode.INTERRUPTED;

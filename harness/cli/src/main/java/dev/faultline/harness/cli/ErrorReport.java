@@ -33,14 +33,14 @@ final class ErrorReport {
   static ExitCode exitCode(Exception failure) {
     return switch (failure) {
       case UserError e when e.getCause() instanceof EnvironmentException -> ExitCode.NOT_READY;
-      case UserError unused -> ExitCode.BAD_INPUT;
-      case HistoryFormatException unused -> ExitCode.BAD_INPUT;
-      case StoredResultsException unused -> ExitCode.BAD_INPUT;
-      case TextFile.UnreadableException unused -> ExitCode.BAD_INPUT;
-      case NoSuchFileException unused -> ExitCode.BAD_INPUT;
-      case AccessDeniedException unused -> ExitCode.BAD_INPUT;
-      case EnvironmentException unused -> ExitCode.NOT_READY;
-      case IOException unused when !isOutOfFileDescriptors(failure) -> ExitCode.UNKNOWN;
+      case UserError _ -> ExitCode.BAD_INPUT;
+      case HistoryFormatException _ -> ExitCode.BAD_INPUT;
+      case StoredResultsException _ -> ExitCode.BAD_INPUT;
+      case TextFile.UnreadableException _ -> ExitCode.BAD_INPUT;
+      case NoSuchFileException _ -> ExitCode.BAD_INPUT;
+      case AccessDeniedException _ -> ExitCode.BAD_INPUT;
+      case EnvironmentException _ -> ExitCode.NOT_READY;
+      case IOException _ when !isOutOfFileDescriptors(failure) -> ExitCode.UNKNOWN;
       default -> isResourceExhaustion(failure) ? ExitCode.NOT_READY : ExitCode.INTERNAL_ERROR;
     };
   }

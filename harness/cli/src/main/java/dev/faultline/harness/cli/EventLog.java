@@ -68,7 +68,7 @@ public final class EventLog implements NodeWatch, Closeable {
   @Override
   public void onEvent(NodeEvent event) {
     switch (event) {
-      case NodeEvent.Started unused -> logEvent(event, "begins");
+      case NodeEvent.Started _ -> logEvent(event, "begins");
       case MachineEvent.FaultChanged fault -> logEvent(event, fault.description());
       case NodeEvent.Sent sent ->
           logEvent(
@@ -81,7 +81,7 @@ public final class EventLog implements NodeWatch, Closeable {
           logEvent(event, preempted.thread() + " is preempted in " + preempted.location());
       case NodeEvent.SyscallReturned called ->
           logEvent(event, called.thread() + " calls " + summarize(called.call()));
-      case NodeEvent.Failed(var unused, var unused2, Throwable cause) ->
+      case NodeEvent.Failed(var _, var unused2, Throwable cause) ->
           logEvent(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }

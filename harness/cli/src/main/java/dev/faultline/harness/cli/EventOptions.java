@@ -104,7 +104,7 @@ final class EventOptions {
       return execution.execute(request);
     }
     // After a signal, the JVM must not exit before the log is in place.
-    try (var unused = new FaultlineCommand.GracefulExit(() -> {});
+    try (var _ = new FaultlineCommand.GracefulExit(() -> {});
         EventLog log = new EventLog(output, parseFilter(command))) {
       return execution.execute(request.with(log));
     }

@@ -81,7 +81,7 @@ final class ExplainCommand extends FaultlineCommand {
     RunOutput output = new RunOutput(err());
     Workers workers = Workers.perCore(output::note);
     Explainer explainer = new Explainer(limit, workers, output::printLine);
-    try (GracefulExit unused = new GracefulExit(explainer::stop);
+    try (GracefulExit _ = new GracefulExit(explainer::stop);
         workers) {
       Explanation explanation = explainer.explain(finding, noShrink ? null : out);
 

@@ -99,7 +99,7 @@ abstract class FaultlineCommand implements Callable<Integer> {
           new Thread(
               () -> {
                 interrupt.run();
-                var unused =
+                var _ =
                     Uninterruptibles.awaitUninterruptibly(
                         outputPrinted, CLEANUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
               },
@@ -113,7 +113,7 @@ abstract class FaultlineCommand implements Callable<Integer> {
       outputPrinted.countDown();
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (IllegalStateException unused) {
+      } catch (IllegalStateException _) {
         // The JVM is already shutting down, so the hook cannot be removed.
       }
     }

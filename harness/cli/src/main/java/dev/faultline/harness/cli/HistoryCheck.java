@@ -314,7 +314,7 @@ record HistoryCheck(
                 (candidate, remainingBudget) ->
                     switch (configuredCheckerFor(candidate, display)) {
                       case LinearizabilityChecker perKeyChecker -> parts.check(perKeyChecker);
-                      case Checker unused
+                      case Checker _
                           when candidate
                               instanceof Candidate.Transactional(var kind, var unused2) ->
                           ReadDeadline.within(

@@ -107,7 +107,7 @@ record HistorySource(Path name, Path file, List<Path> clientFiles) implements Au
   @Override
   public void close() {
     if (!file.equals(name) && clientFiles.isEmpty()) {
-      boolean unused = file.toFile().delete(); // On failure, deleteOnExit tries again.
+      var _ = file.toFile().delete(); // On failure, deleteOnExit tries again.
     }
   }
 }

@@ -174,8 +174,7 @@ final class HuntCommand extends FaultlineCommand {
       }
     }
     // The parent of a patched JVM has already printed the notes.
-    Consumer<String> notes =
-        PatchedJvmCommand.isChild() ? unused -> {} : new RunOutput(err())::note;
+    Consumer<String> notes = PatchedJvmCommand.isChild() ? _ -> {} : new RunOutput(err())::note;
     RunCommand run = new RunCommand();
     run.spec = spec;
     run.out = out;

@@ -52,7 +52,7 @@ final class HuntScreen implements HuntDisplay, AutoCloseable {
   public void runsStarted(Runnable interrupt) {
     exit = new GracefulExit(interrupt);
     silence.reset();
-    var unused = silence.start();
+    var _ = silence.start();
   }
 
   private void showSlowRun(Duration waited) {

@@ -111,7 +111,7 @@ final class InspectCommand extends FaultlineCommand {
       check.changedPrograms().ifPresent(new RunOutput(err())::note);
       Path dumpDirectory = Inspection.createDumpDirectory(directory, time);
       CompletableFuture<Void> stopSignal = new CompletableFuture<>();
-      try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(null))) {
+      try (GracefulExit _ = new GracefulExit(() -> stopSignal.complete(null))) {
         Optional<Inspection> result =
             events.executeWithEventLog(
                 this,

@@ -224,9 +224,9 @@ public final class Main {
     addHelpOptionsToSubcommands(root);
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     CommandHelp.install(commandLine);
-    commandLine.setParameterExceptionHandler((error, unused) -> reportError(error));
+    commandLine.setParameterExceptionHandler((error, _) -> reportError(error));
     commandLine.setExecutionExceptionHandler(
-        (failure, command, unused) -> reportError(failure, command.getErr()));
+        (failure, command, _) -> reportError(failure, command.getErr()));
     return commandLine;
   }
 

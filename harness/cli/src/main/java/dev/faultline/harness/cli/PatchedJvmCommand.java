@@ -74,7 +74,7 @@ final class PatchedJvmCommand {
     child.environment().putAll(SecretReferences.variables());
     Process jvm = child.inheritIO().start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
-    try (GracefulExit unused = new GracefulExit(jvm::destroy)) {
+    try (GracefulExit _ = new GracefulExit(jvm::destroy)) {
       int status = jvm.onExit().join().exitValue();
       if (status == ExitCode.INVALID.status() || status == SIGKILL_EXIT_CODE) {
         throw new EnvironmentException(

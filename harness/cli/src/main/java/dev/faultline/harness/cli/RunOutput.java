@@ -57,6 +57,7 @@ record RunOutput(PrintWriter err, ProgressMode requestedMode) {
   }
 
   /** Returns whether the JVM is attached to an interactive terminal other than a dumb one. */
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again if there is no terminal.
   static boolean isTerminal() {
     Console console = System.console();
     return console != null && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));

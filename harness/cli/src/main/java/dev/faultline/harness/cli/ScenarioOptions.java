@@ -172,7 +172,7 @@ final class ScenarioOptions {
       Path file = found.matchedOptionValue("--file", null);
       return WorkloadCatalog.customWorkloadKeys(
           file == null ? given : read(file).overlaidWith(given));
-    } catch (ParameterException unused) {
+    } catch (ParameterException _) {
       return List.of(); // The full parse reports the error.
     }
   }
@@ -183,7 +183,7 @@ final class ScenarioOptions {
   private static GivenOptions read(Path file) {
     try {
       return GivenOptions.read(file);
-    } catch (IOException | UserError unused) {
+    } catch (IOException | UserError _) {
       return GivenOptions.NONE;
     }
   }

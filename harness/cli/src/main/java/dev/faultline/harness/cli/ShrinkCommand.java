@@ -140,7 +140,7 @@ final class ShrinkCommand extends FaultlineCommand {
     FindingShrinker shrinker =
         new FindingShrinker(
             finding, out, tries, limit, workers, smaller -> output.printLine("  " + smaller));
-    try (GracefulExit unused = new GracefulExit(limit::stop);
+    try (GracefulExit _ = new GracefulExit(limit::stop);
         workers) {
       Optional<MinimizedFinding> smallest = shrinker.shrink();
       if (smallest.isEmpty()) {

@@ -48,7 +48,7 @@ final class SilenceTimer implements AutoCloseable {
         }
         TimeUnit.NANOSECONDS.timedWait(this, lastCallNanos + interval.toNanos() - now);
       }
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -28,7 +28,7 @@ final class TerminalWidth {
       for (int stream = STDERR_FILENO; stream >= 0 && size[1] == 0; stream--) {
         LibC.INSTANCE.ioctl(stream, new NativeLong(TIOCGWINSZ), size);
       }
-    } catch (LinkageError unused) {
+    } catch (LinkageError _) {
       // No libc or ioctl on this platform; use the default.
     }
     return size[1] > 0 ? size[1] : DEFAULT_COLUMNS;

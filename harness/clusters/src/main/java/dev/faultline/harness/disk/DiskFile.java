@@ -109,7 +109,7 @@ final class DiskFile {
     if (channel == null) {
       try {
         channel = FileChannel.open(path(), READ, WRITE);
-      } catch (AccessDeniedException unused) {
+      } catch (AccessDeniedException _) {
         channel = FileChannel.open(path(), READ);
       }
     }

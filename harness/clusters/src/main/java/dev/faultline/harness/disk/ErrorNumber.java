@@ -39,12 +39,12 @@ final class ErrorNumber {
   static int of(Exception error) {
     return switch (error) {
       case LastErrorException known -> known.getErrorCode();
-      case NoSuchFileException unused -> 2;
-      case AccessDeniedException unused -> 13;
-      case FileAlreadyExistsException unused -> 17;
-      case NotLinkException unused -> 22;
-      case DirectoryNotEmptyException unused -> 39;
-      case UnsupportedOperationException unused -> ENOSYS;
+      case NoSuchFileException _ -> 2;
+      case AccessDeniedException _ -> 13;
+      case FileAlreadyExistsException _ -> 17;
+      case NotLinkException _ -> 22;
+      case DirectoryNotEmptyException _ -> 39;
+      case UnsupportedOperationException _ -> ENOSYS;
       case FileSystemException failure -> of(failure.getReason());
       default -> of(error.getMessage());
     };

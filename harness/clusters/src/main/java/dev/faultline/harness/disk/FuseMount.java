@@ -240,7 +240,7 @@ record FuseMount(int deviceFd) {
   void send(Pointer reply, int length) {
     try {
       LibC.INSTANCE.write(deviceFd, reply, new NativeLong(length));
-    } catch (LastErrorException unused) {
+    } catch (LastErrorException _) {
       // The request was interrupted, or the file system is unmounted.
     }
   }

@@ -45,7 +45,7 @@ final class PageDirtier {
       }
       page.put(0, (byte) 1);
       // Requests are served in order, so this one waits for any writeback that is still queued.
-      var unused = Files.exists(Path.of(arguments[0], name));
+      var _ = Files.exists(Path.of(arguments[0], name));
       System.out.println(name);
     }
   }

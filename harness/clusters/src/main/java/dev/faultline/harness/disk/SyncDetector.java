@@ -79,7 +79,7 @@ final class SyncDetector {
       long device = (long) Files.getAttribute(mountPoint, "unix:dev");
       long minor = (device & 0xff) | (device >> 12 & 0xffffff00L); // See makedev(3).
       Files.writeString(Path.of("/sys/class/bdi/0:" + minor, "min_ratio"), "1", WRITE);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Only root may. The run then reports what such a writeback has kept.
     }
   }
@@ -144,7 +144,7 @@ final class SyncDetector {
       in.flush();
       BufferedReader out = helper.inputReader(UTF_8);
       return out.lines().anyMatch(name::equals);
-    } catch (IOException | UncheckedIOException unused) {
+    } catch (IOException | UncheckedIOException _) {
       return false;
     }
   }
@@ -188,7 +188,7 @@ final class SyncDetector {
    */
   void applyPendingSync() throws IOException {
     // Requests are served in order, so this one waits for any writeback that is still queued.
-    var unused = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
+    var _ = Files.exists(mountPoint.resolve(DiskFiles.PROBE_FILE_NAME));
     synchronized (files) {
       while (!isDirty && !isClosed && failure == null) {
         try {
@@ -212,7 +212,7 @@ final class SyncDetector {
     }
     Process helper = dirtier;
     if (helper != null) {
-      var unused =
+      var _ =
           helper
               .destroyForcibly()
               .onExit()

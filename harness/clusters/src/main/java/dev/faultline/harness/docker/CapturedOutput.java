@@ -33,7 +33,7 @@ class CapturedOutput extends ResultCallback.Adapter<Frame> {
             .put(frame.getPayload())
             .flip();
     CharBuffer chars = CharBuffer.allocate(bytes.remaining());
-    var unused =
+    var _ =
         UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).decode(bytes, chars, false);
     undecoded.put(frame.getStreamType(), bytes);
     text.append(chars.flip());

@@ -112,7 +112,7 @@ record ClusterNetwork(String id, Subnet subnet) {
   boolean isOnThisMachine() {
     try {
       return NetworkInterface.getByInetAddress(InetAddresses.forString(gateway())) != null;
-    } catch (SocketException unused) {
+    } catch (SocketException _) {
       return false;
     }
   }

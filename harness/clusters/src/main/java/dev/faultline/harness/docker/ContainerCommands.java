@@ -98,7 +98,7 @@ record ContainerCommands(
               boolean isExecutable = file.isSymbolicLink() || (file.getMode() & EXECUTE_BITS) != 0;
               command(file).ifPresent(command -> found.put(command, isExecutable));
             }
-          } catch (NotFoundException unused) {
+          } catch (NotFoundException _) {
             return List.of();
           } catch (IOException e) {
             throw new CompletionException(e);
@@ -245,7 +245,7 @@ record ContainerCommands(
     @Override
     public void cancel() {
       isCancelled = true;
-      var unused = launched.thenAcceptAsync(Execution::killProcesses, workers);
+      var _ = launched.thenAcceptAsync(Execution::killProcesses, workers);
     }
 
     private void killProcesses() {

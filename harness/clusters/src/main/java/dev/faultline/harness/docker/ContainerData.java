@@ -74,7 +74,7 @@ record ContainerData(
   void backUp(Corruption corruption) throws IOException {
     Path copy = Files.createTempDirectory("faultline-data");
     try {
-      var unused = download(copy, corruption);
+      var _ = download(copy, corruption);
       corruption.backUp(copy);
     } finally {
       FileTree.delete(copy);
@@ -126,7 +126,7 @@ record ContainerData(
             originals.put(name, new ContainerFile(path, entry));
           }
         }
-      } catch (NotFoundException unused) {
+      } catch (NotFoundException _) {
         // The node has not written any data yet.
       }
     }

@@ -214,7 +214,7 @@ final class ContainerFactory {
     InputStream data;
     try {
       data = client.copyArchiveFromContainerCmd(sourceContainerId, directory).exec();
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       return; // The node has not written any data yet.
     }
     try (data) {

@@ -66,9 +66,9 @@ record ContainerHandle(DockerClient client, String id, String node) {
     long timeoutNanos = Objects.requireNonNullElse(check.getTimeout(), 0L);
     long startNanos = System.nanoTime();
     try {
-      var unused = new ContainerCommand(HealthRecheck.commandLine(check.getTest())).run(client, id);
+      var _ = new ContainerCommand(HealthRecheck.commandLine(check.getTest())).run(client, id);
       return timeoutNanos == 0 || System.nanoTime() - startNanos < timeoutNanos;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -82,7 +82,7 @@ record ContainerHandle(DockerClient client, String id, String node) {
   void start() {
     try {
       client.startContainerCmd(id).exec();
-    } catch (NotModifiedException unused) {
+    } catch (NotModifiedException _) {
       // It is already running.
     }
   }
@@ -91,7 +91,7 @@ record ContainerHandle(DockerClient client, String id, String node) {
   void kill() throws IOException {
     try {
       client.killContainerCmd(id).exec();
-    } catch (ConflictException unused) {
+    } catch (ConflictException _) {
       // It exited just before the kill.
     }
     long deadlineNanos = System.nanoTime() + KILL_TIMEOUT_NANOS;
@@ -142,7 +142,7 @@ record ContainerHandle(DockerClient client, String id, String node) {
         client.unpauseContainerCmd(id).exec();
       }
       client.stopContainerCmd(id).withTimeout(timeoutSeconds).exec();
-    } catch (NotModifiedException | NotFoundException unused) {
+    } catch (NotModifiedException | NotFoundException _) {
       // It has already exited.
     }
   }

@@ -77,7 +77,7 @@ final class ContainerIncarnation {
         .exec(output);
     try {
       output.awaitStarted(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -155,7 +155,7 @@ final class ContainerIncarnation {
     try {
       output.awaitCompletion(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       output.close();
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
       engineMonitor.reportMonitoringFailure(e);

@@ -222,7 +222,7 @@ final class DockerInfrastructure implements Closeable {
         .execute(() -> {
           try {
             workers.execute(task);
-          } catch (RejectedExecutionException unused) {
+          } catch (RejectedExecutionException _) {
             // The cluster has been closed.
           }
         });

@@ -117,9 +117,9 @@ public final class DockerSweeper implements Sweeper {
     try {
       client.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
       removedDescriptions.add("container " + container.getNames()[0].substring(1));
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       // Another sweeper has already removed it.
-    } catch (ConflictException unused) {
+    } catch (ConflictException _) {
       awaitRemoval(client, container); // Another sweeper is removing it.
     }
   }
@@ -129,7 +129,7 @@ public final class DockerSweeper implements Sweeper {
     try {
       client.removeNetworkCmd(network.getId()).exec();
       removedDescriptions.add("network " + network.getName());
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       // Another sweeper has already removed it.
     }
   }
@@ -139,7 +139,7 @@ public final class DockerSweeper implements Sweeper {
     try {
       client.removeVolumeCmd(volume.getName()).exec();
       removedDescriptions.add("volume " + volume.getName());
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       // Another sweeper has already removed it.
     }
   }
@@ -149,7 +149,7 @@ public final class DockerSweeper implements Sweeper {
     while (System.nanoTime() - deadlineNanos < 0) {
       try {
         client.inspectContainerCmd(container.getId()).exec();
-      } catch (NotFoundException unused) {
+      } catch (NotFoundException _) {
         return;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
@@ -193,7 +193,7 @@ public final class DockerSweeper implements Sweeper {
   static void remove(DockerClient client, String id) {
     try {
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
-    } catch (NotFoundException | ConflictException unused) {
+    } catch (NotFoundException | ConflictException _) {
       // It has been removed, or is being removed.
     }
   }

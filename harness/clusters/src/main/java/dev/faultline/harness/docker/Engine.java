@@ -134,7 +134,7 @@ public final class Engine {
   public Optional<String> imageId(String reference) {
     try {
       return Optional.ofNullable(client.inspectImageCmd(reference).exec().getId());
-    } catch (DockerException unused) {
+    } catch (DockerException _) {
       return Optional.empty();
     }
   }
@@ -142,14 +142,14 @@ public final class Engine {
   /** Returns whether the engine has {@code image}, or this installation can build it. */
   public boolean hasOrCanBuild(ContainerImage image) {
     return imageId(image.reference()).isPresent()
-        || (image.recipe().isPresent() && new EngineImages(client, unused -> {}).canBuild());
+        || (image.recipe().isPresent() && new EngineImages(client, _ -> {}).canBuild());
   }
 
   /** Returns whether the engine still responds. Blocks for at most a few seconds. */
   boolean isResponsive() {
     return acceptsConnections()
         && CompletableFuture.runAsync(() -> client.pingCmd().exec(), DAEMON_EXECUTOR)
-            .handle((unused, failure) -> failure == null)
+            .handle((_, failure) -> failure == null)
             .completeOnTimeout(false, PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
   }
@@ -174,7 +174,7 @@ public final class Engine {
         default -> {} // Such as a Windows named pipe; rely on the ping.
       }
       return true;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -45,7 +45,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
           .map(variable -> variable.split("=", 2))
           .forEach(parts -> Credentials.OUTPUT.addVariable(parts[0], parts[parts.length - 1]));
       return true;
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       return false;
     } catch (RuntimeException e) { // From the Docker client or its transport.
       throw new EnvironmentException(
@@ -136,7 +136,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
               "'%s %s' exited with code %d".formatted(buildScript, recipe, exitCode),
               log);
         }
-      } catch (ExternalCommand.TimedOutException unused) {
+      } catch (ExternalCommand.TimedOutException _) {
         throw buildError(reference, "timed out after " + BUILD_TIMEOUT.toMinutes() + " min", log);
       }
       Files.delete(log);

@@ -33,7 +33,7 @@ final class EngineMonitor implements AutoCloseable {
   }
 
   void start() {
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             this::pingAndReportIfUnresponsive,
             POLL_INTERVAL_SECONDS,

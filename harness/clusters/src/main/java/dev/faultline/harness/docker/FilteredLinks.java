@@ -68,9 +68,7 @@ final class FilteredLinks implements ClusterLinks {
       onFault.run();
     }
     CompletableFuture<Set<Link>> edit =
-        lastFilterUpdate
-            .handle((unused, unused2) -> desired)
-            .thenApplyAsync(this::applyStates, workers);
+        lastFilterUpdate.handle((_, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
     lastFilterUpdate = edit;
     return edit.thenCompose(this::resetConnections).minimalCompletionStage();
   }
@@ -112,10 +110,10 @@ final class FilteredLinks implements ClusterLinks {
                               .resetConnections(pod(direction.to()), RESET_TIMEOUT);
                           return direction;
                         })
-                    .handle((unused, unused2) -> "")
+                    .handle((_, unused2) -> "")
                     .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(resets).thenApply(unused -> 0L);
+    return CompletableFuture.allOf(resets).thenApply(_ -> 0L);
   }
 
   @Override

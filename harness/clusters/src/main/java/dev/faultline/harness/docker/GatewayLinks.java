@@ -80,7 +80,7 @@ record GatewayLinks(
     try {
       return proxyAddress.isEmpty()
           || pod(node).agent().canConnect(proxyAddress.get(), CONNECT_TIMEOUT);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

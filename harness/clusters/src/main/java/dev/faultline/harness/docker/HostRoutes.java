@@ -27,7 +27,7 @@ record HostRoutes(List<Route> routes) {
   static HostRoutes read() {
     try {
       return parse(Files.readAllLines(Path.of("/proc/net/route"), StandardCharsets.ISO_8859_1));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return new HostRoutes(List.of());
     }
   }

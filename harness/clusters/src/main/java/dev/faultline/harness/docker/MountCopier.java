@@ -154,7 +154,7 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
           .withTail(LOG_TAIL_LINES)
           .exec(output)
           .awaitCompletion(TIMEOUT_MINUTES, TimeUnit.MINUTES);
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return output.text().strip();

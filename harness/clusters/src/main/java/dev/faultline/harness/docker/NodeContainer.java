@@ -414,7 +414,7 @@ final class NodeContainer implements ClusterNode {
     infrastructure.disconnectedNodes.remove(node);
     try {
       pod.resetConnections(service().image().clientPort(), RESET_TIMEOUT);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The connections recover on their own, only later.
     }
   }

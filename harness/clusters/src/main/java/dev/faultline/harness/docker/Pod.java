@@ -186,7 +186,7 @@ record Pod(
     long deadlineNanos = System.nanoTime() + AGENT_START_TIMEOUT.toNanos();
     while (true) {
       try {
-        var unused = agent().request("ping", AGENT_REQUEST_TIMEOUT);
+        var _ = agent().request("ping", AGENT_REQUEST_TIMEOUT);
         return;
       } catch (IOException e) {
         if (System.nanoTime() - deadlineNanos > 0) {
@@ -246,7 +246,7 @@ record Pod(
   private void resetConnectionsMatching(String addressFilter) throws IOException {
     String filter =
         "( %s and sport != :%2$d and dport != :%2$d )".formatted(addressFilter, AGENT_PORT);
-    var unused =
+    var _ =
         new ContainerCommand(
                 List.of("ss", "-KHtn", "state", "connected", "exclude", "time-wait", filter))
             .run(client, containerId);

@@ -172,7 +172,7 @@ final class RunMounts {
       for (ServiceMount other : toCopy) {
         root = root.startsWith(sourcePath(other)) ? sourcePath(other) : root;
       }
-      trees.computeIfAbsent(root, unused -> new ArrayList<>()).add(mount);
+      trees.computeIfAbsent(root, _ -> new ArrayList<>()).add(mount);
     }
     return trees;
   }
@@ -287,7 +287,7 @@ final class RunMounts {
                           Character.toString(Integer.parseInt(escape.group(1), 8)))))
           .map(Path::of)
           .toList();
-    } catch (IOException | InvalidPathException unused) {
+    } catch (IOException | InvalidPathException _) {
       return List.of();
     }
   }

@@ -45,7 +45,7 @@ public final class ServiceImages implements ComposeFile.Images {
       try {
         client = Optional.of(Engine.connect().client());
         removeAbandonedContainers(client.get());
-      } catch (EnvironmentException unused) {
+      } catch (EnvironmentException _) {
         client = Optional.empty();
       }
     }
@@ -81,9 +81,9 @@ public final class ServiceImages implements ComposeFile.Images {
   private Optional<DockerClient> clientWithImage(Service service) {
     if (client().isPresent()) {
       try {
-        new Images(new EngineImages(client().get(), unused -> {}), unused -> {}).ensure(service);
+        new Images(new EngineImages(client().get(), _ -> {}), _ -> {}).ensure(service);
         return client();
-      } catch (EnvironmentException unused) {
+      } catch (EnvironmentException _) {
         return Optional.empty();
       }
     }
@@ -112,7 +112,7 @@ public final class ServiceImages implements ComposeFile.Images {
               .getId();
       engine.copyArchiveFromContainerCmd(id, folder).exec().close();
       return true;
-    } catch (IOException | DockerException unused) { // For example, the directory does not exist.
+    } catch (IOException | DockerException _) { // For example, the directory does not exist.
       return false;
     } finally {
       if (!id.isEmpty()) {

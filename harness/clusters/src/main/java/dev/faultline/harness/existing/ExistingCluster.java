@@ -69,7 +69,7 @@ public final class ExistingCluster implements ManagedCluster {
    * @throws UserError naming the first one that cannot
    */
   public static void validate(SystemDescription system) {
-    var unused = keyspaceOf(system, KeySweeper.newPrefix("check"));
+    var _ = keyspaceOf(system, KeySweeper.newPrefix("check"));
   }
 
   /**
@@ -214,7 +214,7 @@ public final class ExistingCluster implements ManagedCluster {
       try (Socket socket = new Socket()) {
         socket.connect(address(node), CONNECT_TIMEOUT_MILLIS);
         return NodeCondition.RUNNING;
-      } catch (IOException unused) {
+      } catch (IOException _) {
         return NodeCondition.DOWN;
       }
     });

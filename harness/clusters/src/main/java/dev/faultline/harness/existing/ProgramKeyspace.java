@@ -69,7 +69,7 @@ record ProgramKeyspace(ProgramDriver driver, String prefix) implements Keyspace 
       NodeFailover.tryEach(
           endpoints,
           "could not remove the keys under " + prefix,
-          (node, unused) -> {
+          (node, _) -> {
             CompletableFuture<Void> removed =
                 CompletableFuture.completedFuture(node)
                     .thenComposeAsync(

@@ -52,7 +52,7 @@ public final class OrphanSweeper {
       for (Path ledger : ledgers) {
         try {
           sweep(ledger, removed, failures);
-        } catch (NoSuchFileException unused) {
+        } catch (NoSuchFileException _) {
           // Its owner or another sweeper has just deleted it.
         } catch (IOException e) {
           failures.add(e);
@@ -93,9 +93,9 @@ public final class OrphanSweeper {
   private static boolean tryLock(FileChannel ledger, boolean shared) {
     try {
       return ledger.tryLock(0, Long.MAX_VALUE, shared) != null;
-    } catch (OverlappingFileLockException unused) {
+    } catch (OverlappingFileLockException _) {
       return false;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return true; // The file system has no locks.
     }
   }

@@ -58,7 +58,7 @@ public final class ProcessTable {
       return actualStart.isPresent()
           && Math.abs(actualStart.getAsLong() - Long.parseLong(startTime))
               <= START_TOLERANCE_MILLIS;
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       return false; // The line was truncated when the harness was killed.
     }
   }
@@ -82,7 +82,7 @@ public final class ProcessTable {
     }
     try (var threads = Files.newDirectoryStream(procDirectory(pid).resolve("task"))) {
       return Iterables.all(threads, ProcessTable::isThreadStopped);
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       return false;
     }
   }
@@ -114,7 +114,7 @@ public final class ProcessTable {
   public static Optional<String> bootId() {
     try {
       return Optional.of(Files.readString(BOOT_ID).strip());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty(); // Not Linux.
     }
   }
@@ -127,7 +127,7 @@ public final class ProcessTable {
     try {
       String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
       return Optional.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

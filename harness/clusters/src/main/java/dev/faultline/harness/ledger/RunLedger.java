@@ -76,8 +76,8 @@ public final class RunLedger implements AutoCloseable {
 
     RunLedger ledger = new RunLedger(file, id, new FileOutputStream(file.toFile(), true));
     try {
-      var unused = ledger.out.getChannel().tryLock();
-    } catch (IOException | OverlappingFileLockException unused) {
+      var _ = ledger.out.getChannel().tryLock();
+    } catch (IOException | OverlappingFileLockException _) {
       // Without file locks, the pid and start time identify the owner.
     }
     ledger.register("owner", Long.toString(self.pid()), start);

@@ -52,7 +52,7 @@ record CachedImage(Path directory) {
       JsonNode json = readMetadata();
       return json.path("version").asInt(0) == VERSION
           && json.path("diskBytes").asLong(0) == BoundedCache.diskBytes(root());
-    } catch (IOException | JacksonException unused) {
+    } catch (IOException | JacksonException _) {
       return false;
     }
   }

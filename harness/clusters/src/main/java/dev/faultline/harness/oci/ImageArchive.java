@@ -40,7 +40,7 @@ final class ImageArchive implements Closeable {
     try {
       tar = new TarFile(channel);
       tar.getEntries().forEach(entry -> members.put(normalize(entry.getName()), entry));
-    } catch (IOException | IllegalArgumentException unused) {
+    } catch (IOException | IllegalArgumentException _) {
       channel.close();
       throw InvalidImageException.damaged("the file is truncated, or is not a tar archive");
     }
@@ -93,7 +93,7 @@ final class ImageArchive implements Closeable {
   private static JsonNode parse(String name, byte[] bytes) throws InvalidImageException {
     try {
       return JsonMapper.shared().readTree(bytes);
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       throw InvalidImageException.damaged(name + " is not valid JSON");
     }
   }

@@ -39,7 +39,7 @@ final class LimitedInput extends InputStream {
     int count;
     try {
       count = in.read(buffer, offset, length);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       throw InvalidImageException.damaged("its data is truncated or corrupt");
     }
     position += Math.max(0, count);

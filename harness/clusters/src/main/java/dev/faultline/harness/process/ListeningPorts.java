@@ -30,7 +30,7 @@ final class ListeningPorts {
           .map(line -> line.strip().split(" +", 5)) // Slot, local address, remote address, state.
           .takeWhile(fields -> fields[3].equals(TCP_LISTEN)) // The kernel lists these first.
           .anyMatch(fields -> fields[1].endsWith(hexPortSuffix));
-    } catch (IOException | UncheckedIOException unused) {
+    } catch (IOException | UncheckedIOException _) {
       return false;
     }
   }

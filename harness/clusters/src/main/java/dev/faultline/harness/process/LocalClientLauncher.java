@@ -86,7 +86,7 @@ public final class LocalClientLauncher implements ClientLauncher {
     try {
       for (Child child : remaining) {
         if (!ProcessTree.exitsWithin(
-            child.started.thenCompose(Process::onExit).handle((unused, failure) -> true),
+            child.started.thenCompose(Process::onExit).handle((_, failure) -> true),
             KILL_TIMEOUT_SECONDS)) {
           throw new IOException("a client program is still running after SIGKILL");
         }
@@ -118,7 +118,7 @@ public final class LocalClientLauncher implements ClientLauncher {
       } catch (IOException | IllegalArgumentException e) {
         started.completeExceptionally(e);
         post(() -> listener.onLaunchFailure(StageFailure.message(e)));
-      } catch (InterruptedException unused) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt(); // The launcher was closed.
       } finally {
         children.remove(this);
@@ -138,7 +138,7 @@ public final class LocalClientLauncher implements ClientLauncher {
             listener.onOutput(chunk);
           });
         }
-      } catch (IOException unused) {
+      } catch (IOException _) {
         // The JDK closes the stream when the process exits.
       }
     }
@@ -151,7 +151,7 @@ public final class LocalClientLauncher implements ClientLauncher {
 
     @Override
     public void write(byte[] bytes) {
-      var unused =
+      var _ =
           started.thenAcceptAsync(
               process -> {
                 try {
@@ -167,7 +167,7 @@ public final class LocalClientLauncher implements ClientLauncher {
     @Override
     public void kill() {
       if (!isKilled.getAndSet(true)) {
-        var unused =
+        var _ =
             started.thenAcceptAsync(process -> new ProcessTree(process.toHandle()).kill(), threads);
       }
     }

@@ -87,7 +87,7 @@ public final class LocalCommandRunner implements CommandRunner, AutoCloseable {
 
       @Override
       public void cancel() {
-        var unused =
+        var _ =
             started.thenAcceptAsync(
                 running -> new ProcessTree(running.process.toHandle()).kill(), launcherThread);
       }
@@ -126,7 +126,7 @@ public final class LocalCommandRunner implements CommandRunner, AutoCloseable {
     launcherThread.close();
     try {
       marker.killAll(KILL_TIMEOUT_SECONDS);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       ledger.retain(); // The next run tries again, and reports what is left.
     }
   }

@@ -150,7 +150,7 @@ final class NodeProcess implements ClusterNode {
             && !diskCausedExit.getAsBoolean()) {
           onUnexpectedExit.accept(exitCode);
         }
-      } catch (InterruptedException unused) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }
@@ -318,7 +318,7 @@ final class NodeProcess implements ClusterNode {
     current.sendSigterm();
     try {
       resume(); // A stopped process does not handle SIGTERM.
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // It has just exited.
     }
     if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), graceSeconds())

@@ -86,7 +86,7 @@ public final class ParentDeathSignal {
             new ExternalCommand(List.of(setpriv.toString(), "--help"), HELP_TIMEOUT).run().output();
       }
       return setprivHelp.contains("--pdeathsig");
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -61,7 +61,7 @@ public final class Ports implements AutoCloseable {
     DatagramSocket reservation;
     try {
       reservation = new DatagramSocket(Loopback.at(port + RESERVATION_OFFSET));
-    } catch (SocketException unused) {
+    } catch (SocketException _) {
       return false;
     }
     if (!isFree(port)) {
@@ -77,7 +77,7 @@ public final class Ports implements AutoCloseable {
       socket.setReuseAddress(true);
       socket.bind(Loopback.at(port));
       return true;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -42,7 +42,7 @@ record ProcessMarker(long value) {
     try {
       return Optional.of(new ProcessMarker(Long.parseLong(field)))
           .filter(marker -> marker.value >= MIN_VALUE);
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       return Optional.empty();
     }
   }
@@ -104,7 +104,7 @@ record ProcessMarker(long value) {
       String limits =
           Files.readString(Path.of("/proc", process, "limits"), StandardCharsets.ISO_8859_1);
       return Optional.of(LOCK_LIMIT_LINE.matcher(limits)).filter(Matcher::find);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty(); // The process has exited, or this is not Linux.
     }
   }

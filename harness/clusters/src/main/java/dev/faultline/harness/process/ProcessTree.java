@@ -147,7 +147,7 @@ public record ProcessTree(ProcessHandle root, @Nullable ProcessMarker marker) {
     Set<ProcessHandle> all = new LinkedHashSet<>();
     try {
       all.addAll(sendStop()); // Stop them first, so that none can fork.
-    } catch (IOException unused) {
+    } catch (IOException _) {
       all.addAll(members());
     }
     all.forEach(ProcessHandle::destroyForcibly);
@@ -156,9 +156,7 @@ public record ProcessTree(ProcessHandle root, @Nullable ProcessMarker marker) {
 
   /** Waits up to {@code seconds} for {@code exit} to complete, and returns whether it did. */
   public static boolean exitsWithin(CompletableFuture<?> exit, long seconds) {
-    return exit.thenApply(unused -> true)
-        .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
-        .join();
+    return exit.thenApply(_ -> true).completeOnTimeout(false, seconds, TimeUnit.SECONDS).join();
   }
 
   /**

@@ -37,8 +37,8 @@ final class CallFaultHandler extends ChannelInboundHandlerAdapter {
     client
         .pipeline()
         .addLast(new CallFaultHandler(data -> calls.request(data.nioBuffer(), System.nanoTime())));
-    server.pipeline().addLast(new CallFaultHandler(unused -> calls.reply()));
-    var unused = client.closeFuture().addListener(closed -> calls.closed());
+    server.pipeline().addLast(new CallFaultHandler(_ -> calls.reply()));
+    var _ = client.closeFuture().addListener(closed -> calls.closed());
   }
 
   @Override

@@ -97,7 +97,7 @@ public final class LinkProxies implements AutoCloseable {
               link.from() + "-to-" + link.to() + (name.isEmpty() ? "" : "-" + name),
               formatAddress(listenAddress),
               formatAddress(upstream.getValue()));
-      proxyNames.computeIfAbsent(name, unused -> new LinkedHashMap<>()).put(link, proxy.getName());
+      proxyNames.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put(link, proxy.getName());
       getOrCreateDriver(link).add(proxy, ToxicDirection.UPSTREAM);
       if (twoWay) {
         getOrCreateDriver(link.reverse()).add(proxy, ToxicDirection.DOWNSTREAM);
@@ -149,7 +149,7 @@ public final class LinkProxies implements AutoCloseable {
       return CompletableFuture.failedFuture(new IOException("the link proxies are closed"));
     }
     CompletableFuture<Long> update =
-        lastUpdate.handle((unused, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
+        lastUpdate.handle((_, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
     lastUpdate = update;
     return update.minimalCompletionStage();
   }

@@ -303,7 +303,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     if (sourceAtEof && queue.isEmpty() && !state.isCut()) {
       if (!closeForwarded) {
         closeForwarded = true;
-        destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(unused -> forwardClose());
+        destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> forwardClose());
       } else if (!source.isOpen()) {
         reset(destination);
       }

@@ -233,7 +233,7 @@ public final class ProxiedLinks implements ClusterLinks {
     Runnable resume = callInjector.suspend(link);
     return role.probes()
         .probePeer(proxy, payloadBytes, PROBE_TIMEOUT)
-        .whenComplete((unused, failure) -> resume.run());
+        .whenComplete((_, failure) -> resume.run());
   }
 
   /**

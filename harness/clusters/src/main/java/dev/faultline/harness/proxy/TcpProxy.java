@@ -108,7 +108,7 @@ final class TcpProxy implements AutoCloseable {
   /** Stops listening and closes every connection. */
   @Override
   public void close() {
-    var unused = openChannels.close();
+    var _ = openChannels.close();
   }
 
   /**

@@ -125,11 +125,11 @@ public record Credentials(SecretMask mask) {
     if (isSecret(name, bare) && !TEMPLATE.matcher(bare).matches()) {
       add(bare);
     }
-    var unused = replaceEmbedded(name, value, (label, secret) -> add(secret));
+    var _ = replaceEmbedded(name, value, (label, secret) -> add(secret));
   }
 
   public void addEmbedded(String text) {
-    var unused = replaceEmbedded("", text, (name, value) -> add(value));
+    var _ = replaceEmbedded("", text, (name, value) -> add(value));
   }
 
   /** Adds {@code secret}, also as a URL or XML would be decoded, and returns it. */
@@ -145,7 +145,7 @@ public record Credentials(SecretMask mask) {
       mask.add(
           List.of(URLDecoder.decode(secret.replace("+", "%2B"), StandardCharsets.UTF_8)),
           CredentialNames.CONFIGURED);
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       // Its percent signs are literal.
     }
     return secret;
@@ -174,12 +174,12 @@ public record Credentials(SecretMask mask) {
           && !Files.isExecutable(file)) {
         add(text);
       }
-      var unused =
+      var _ =
           replaceEmbedded(
               "",
               text.replaceAll("(?m)^[ \\t]*#.*|[,}\\]]+(?!\\S)", ""),
               (name, value) -> NO_LITERAL.matcher(value).matches() ? value : add(value));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // It is not text, or the system cannot read it either.
     }
   }

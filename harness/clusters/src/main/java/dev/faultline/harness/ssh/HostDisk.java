@@ -41,7 +41,7 @@ final class HostDisk {
 
   private Process startAgent() throws IOException {
     Process process = host.files().startHelper(agentCommand);
-    var unused = readResponse(process);
+    var _ = readResponse(process);
     return process;
   }
 
@@ -59,7 +59,7 @@ final class HostDisk {
   private synchronized boolean causedExit(Process agentAtStart, String incarnation) {
     try {
       return Boolean.parseBoolean(callAgent(agentAtStart, Request.HAD_INJECTED_ERROR, incarnation));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return true;
     }
   }

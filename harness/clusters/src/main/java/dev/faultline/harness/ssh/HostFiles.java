@@ -116,7 +116,7 @@ record HostFiles(SshCommand ssh, String directory, String name) {
     try (OutputStream out = Files.newOutputStream(localCopy, StandardOpenOption.APPEND)) {
       awaitStart(tail);
       tail.getInputStream().transferTo(out);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The node's next start resumes at the current size. SshHost reports a lost connection.
       tail.destroy();
     }

@@ -73,7 +73,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
         MoreFiles.listFiles(FileTree.cacheDirectory().resolve(cache)).forEach(code::add);
       }
     }
-    code.forEach(path -> files.allow(path, unused -> true));
+    code.forEach(path -> files.allow(path, _ -> true));
     return new HostLaunches(layout, files, directory);
   }
 
@@ -110,11 +110,11 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
         layout.system().abilityOfAnyRole(MembershipChanges.class).isPresent()
             ? List.of(node, node.joining(layout.nodes()))
             : List.of(node)) {
-      var unused = remoteLaunch(start);
+      var _ = remoteLaunch(start);
       var unused2 = initialFileContentsByPath(start);
     }
     if (layout.disksCanFail()) {
-      var unused = files.rewrite(DiskAgent.classPath());
+      var _ = files.rewrite(DiskAgent.classPath());
     }
   }
 
@@ -216,9 +216,9 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     FileTree.delete(data);
     NodeProvisioning.writeFiles(initialFileContentsByPath(node), data);
     UploadArchive archive = new UploadArchive();
-    archive.add(node.node(), data, unused -> true);
+    archive.add(node.node(), data, _ -> true);
     if (layout.certificates().isPresent()) {
-      archive.add("tls", layout.certificates().get().directoryOf(node.node()), unused -> true);
+      archive.add("tls", layout.certificates().get().directoryOf(node.node()), _ -> true);
     }
     Path tar = directory.resolve(node.node() + ".tar");
     archive.writeTo(tar);

@@ -92,11 +92,11 @@ final class HostLinks implements ClusterLinks {
     hosts.forEach((node, host) ->
         replies.add(
             host.request("node_ports")
-                .exceptionally(unused -> "")
+                .exceptionally(_ -> "")
                 .completeOnTimeout("", PORTS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(reply ->
                     ports.put(node, Splitter.on(' ').omitEmptyStrings().splitToList(reply)))));
-    return allOf(replies).thenApply(unused -> rules.withObservedPorts(ports));
+    return allOf(replies).thenApply(_ -> rules.withObservedPorts(ports));
   }
 
   /** Sends requests only to the hosts whose rules change. */
@@ -124,7 +124,7 @@ final class HostLinks implements ClusterLinks {
   synchronized void restore(String node) {
     Map<Link, LinkState> desired = appliedStates;
     SshHost host = host(node);
-    var unused =
+    var _ =
         enqueueEdit(() ->
             allOf(
                 List.of(
@@ -138,9 +138,9 @@ final class HostLinks implements ClusterLinks {
    */
   private CompletionStage<Long> enqueueEdit(Supplier<CompletableFuture<Void>> change) {
     CompletableFuture<Void> edit =
-        lastEdit.handle((unused, unused2) -> change).thenCompose(Supplier::get);
+        lastEdit.handle((_, unused2) -> change).thenCompose(Supplier::get);
     lastEdit = edit;
-    return edit.thenApply(unused -> 0L);
+    return edit.thenApply(_ -> 0L);
   }
 
   private static CompletableFuture<?> send(SshHost host, List<String> request) {

@@ -188,7 +188,7 @@ final class HostNode implements ClusterNode {
   /** Sends a heartbeat. The reply is handled asynchronously because that may query the disk. */
   void heartbeat() {
     Incarnation current = incarnation;
-    var unused =
+    var _ =
         host.request("heartbeat", Integer.toString(clientPort))
             .thenAcceptAsync(code -> reportExit(current, code));
   }

@@ -103,7 +103,7 @@ public final class SshCluster implements Closeable {
     HostLaunches launches =
         HostLaunches.of(layout, settings, localDirectory, SshHost.directoryOf(runId));
     checkLocally(launches);
-    var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
+    var _ = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
     List<String> names = settings.hosts();
     events.progress("connecting to " + String.join(", ", names));
     hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), runId));
@@ -144,7 +144,7 @@ public final class SshCluster implements Closeable {
         NodeProvisioning.placeholderAddresses(layout.system(), layout.nodes());
     launches.registerUploads(
         layout.certificates().isPresent() ? placeholder.withTls(TlsFiles.in("tls")) : placeholder);
-    var unused = launches.files().collect();
+    var _ = launches.files().collect();
   }
 
   /** Reserves each host's clock for this run, and fails if another run is setting one. */
@@ -208,7 +208,7 @@ public final class SshCluster implements Closeable {
       if (hostNode != null) {
         hostNode.heartbeat();
       } else {
-        var unused = host.request("heartbeat");
+        var _ = host.request("heartbeat");
       }
     });
   }
@@ -223,7 +223,7 @@ public final class SshCluster implements Closeable {
         NodeProvisioning.allocateExtraPorts(
             layout.system(),
             layout.nodes(),
-            (port, unused) -> ports.computeIfAbsent(port, unused2 -> facts.assignPort()));
+            (port, _) -> ports.computeIfAbsent(port, unused2 -> facts.assignPort()));
     ClusterLinks createdLinks =
         layout.links() == LinkBackend.PACKETS
             ? new HostLinks(hosts.all(), peers, facts.assignedPorts())

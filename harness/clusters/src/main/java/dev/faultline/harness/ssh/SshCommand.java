@@ -139,7 +139,7 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
     return text.lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())
-        .reduce((unused, last) -> last)
+        .reduce((_, last) -> last)
         .orElse("ssh exited without an error message");
   }
 

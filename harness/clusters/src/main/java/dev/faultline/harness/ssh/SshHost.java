@@ -149,7 +149,7 @@ final class SshHost implements Closeable {
           }
         }
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Handled like the end of the stream.
     }
     pendingRequests
@@ -197,7 +197,7 @@ final class SshHost implements Closeable {
       } catch (IOException e) {
         reason = e.getMessage();
         break;
-      } catch (InterruptedException unused) {
+      } catch (InterruptedException _) {
         return;
       }
       LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
@@ -284,7 +284,7 @@ final class SshHost implements Closeable {
       if (!last.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         last.destroyForcibly();
       }
-    } catch (IOException | InterruptedException unused) {
+    } catch (IOException | InterruptedException _) {
       last.destroyForcibly();
     }
     if (failure != null) {

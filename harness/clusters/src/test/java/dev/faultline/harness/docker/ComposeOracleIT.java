@@ -64,7 +64,7 @@ class ComposeOracleIT {
           compose = command;
           return;
         }
-      } catch (IOException unused) {
+      } catch (IOException _) {
         // Try the other form.
       }
     }

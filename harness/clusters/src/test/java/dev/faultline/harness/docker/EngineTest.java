@@ -16,13 +16,13 @@ class EngineTest {
       throws IOException {
     Path socket = Files.createFile(directory.resolve("docker.sock"));
 
-    assertThatThrownBy(() -> Engine.requireSocketAccess("unix://" + socket, unused -> false))
+    assertThatThrownBy(() -> Engine.requireSocketAccess("unix://" + socket, _ -> false))
         .hasMessageContainingAll("permission denied", socket.toString(), "usermod");
     assertThatCode(
             () -> {
-              Engine.requireSocketAccess("unix://" + socket, unused -> true);
-              Engine.requireSocketAccess("unix://" + socket + ".missing", unused -> false);
-              Engine.requireSocketAccess("tcp://127.0.0.1:2375", unused -> false);
+              Engine.requireSocketAccess("unix://" + socket, _ -> true);
+              Engine.requireSocketAccess("unix://" + socket + ".missing", _ -> false);
+              Engine.requireSocketAccess("tcp://127.0.0.1:2375", _ -> false);
             })
         .doesNotThrowAnyException();
   }

@@ -119,10 +119,10 @@ class ImagesTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {DockerClient.class},
-                (unused, method, arguments) -> {
+                (_, method, arguments) -> {
                   throw new IllegalStateException(method.getName() + "(" + arguments[0] + ")");
                 });
-    assertThatThrownBy(() -> new EngineImages(engine, unused -> {}).pull(written))
+    assertThatThrownBy(() -> new EngineImages(engine, _ -> {}).pull(written))
         .hasMessageContaining("pullImageCmd(" + pulled + ")");
   }
 

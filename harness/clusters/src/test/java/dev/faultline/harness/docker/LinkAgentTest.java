@@ -118,7 +118,7 @@ class LinkAgentTest {
             if (line != null) {
               connection.getOutputStream().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
             }
-          } catch (IOException unused) {
+          } catch (IOException _) {
             // The test is over.
           }
         });

@@ -56,7 +56,7 @@ class PacketFilterTest {
         Proxy.newProxyInstance(
             DockerClient.class.getClassLoader(),
             new Class<?>[] {DockerClient.class},
-            (unused, method, unused2) -> {
+            (_, method, unused2) -> {
               throw new AssertionError(method);
             });
   }

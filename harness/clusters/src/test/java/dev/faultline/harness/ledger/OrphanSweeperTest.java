@@ -74,7 +74,7 @@ class OrphanSweeperTest {
   static final class LockHolder {
     public static void main(String[] args) throws IOException {
       try (FileChannel file = FileChannel.open(Path.of(args[0]), StandardOpenOption.WRITE)) {
-        var unused = file.lock();
+        var _ = file.lock();
         System.out.println("locked");
         var unused2 = System.in.read();
       }

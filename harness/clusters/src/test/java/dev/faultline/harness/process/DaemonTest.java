@@ -81,7 +81,7 @@ class DaemonTest {
             name,
             port,
             start,
-            unused -> start,
+            _ -> start,
             NodeDisk.plainDirectory(directory.resolve("data")),
             directory.resolve(name + ".log"),
             ledger,

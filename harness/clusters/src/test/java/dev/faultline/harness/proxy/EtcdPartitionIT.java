@@ -89,12 +89,12 @@ class EtcdPartitionIT {
 
   private static void heal() {
     shape(Map.of());
-    awaitLeader(EtcdTrio.NODES, unused -> true);
+    awaitLeader(EtcdTrio.NODES, _ -> true);
   }
 
   @Test
   void aLeaderCutOffBothWaysIsReplacedAndDoesNotHearOfIt() {
-    String old = awaitLeader(EtcdTrio.NODES, unused -> true);
+    String old = awaitLeader(EtcdTrio.NODES, _ -> true);
     Map<Link, LinkState> states = new HashMap<>();
     for (String other : without(old)) {
       states.put(new Link(old, other), LinkState.CUT);
@@ -109,7 +109,7 @@ class EtcdPartitionIT {
 
   @Test
   void aMuteLeaderIsReplacedAndHearsOfItWhileItsOwnMessagesAreLost() {
-    String old = awaitLeader(EtcdTrio.NODES, unused -> true);
+    String old = awaitLeader(EtcdTrio.NODES, _ -> true);
     cut(List.of(old), without(old));
     String successor = awaitLeader(without(old), leader -> !leader.equals(old));
     // Still cut, it learns of the other: what its peers send does arrive.
@@ -121,7 +121,7 @@ class EtcdPartitionIT {
 
   @Test
   void aDeafLeaderStepsDownAndDoesNotHearOfItsSuccessor() {
-    String old = awaitLeader(EtcdTrio.NODES, unused -> true);
+    String old = awaitLeader(EtcdTrio.NODES, _ -> true);
     cut(without(old), List.of(old));
     String successor = awaitLeader(without(old), leader -> !leader.equals(old));
     await()

@@ -81,7 +81,7 @@ class ToxiproxyServerTest {
       assertThatThrownBy(
               () -> {
                 try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                  var unused = client.getInputStream().read();
+                  var _ = client.getInputStream().read();
                 }
               })
           .isInstanceOf(SocketException.class)

@@ -29,7 +29,7 @@ class UploadedFilesTest {
   void createSystemFolder(@TempDir Path temporary) throws IOException {
     directory = temporary.toRealPath();
     folder = Files.createDirectory(directory.resolve("my $(touch x) 'store'"));
-    files.allow(folder, unused -> true);
+    files.allow(folder, _ -> true);
   }
 
   private static Path write(Path file, int bytes) throws IOException {
@@ -86,7 +86,7 @@ class UploadedFilesTest {
     Files.createSymbolicLink(folder.resolve("all"), Path.of("../private"));
     Files.createSymbolicLink(folder.resolve("latest"), write(folder.resolve("v1/server"), 10));
     files.allowCode(folder + "/key");
-    var unused = files.rewrite(folder + "/key");
+    var _ = files.rewrite(folder + "/key");
     assertThat(files.collect().archive().sizeBytes()).isEqualTo(10);
     assertThat(archive().values())
         .filteredOn(TarArchiveEntry::isSymbolicLink)
@@ -109,7 +109,7 @@ class UploadedFilesTest {
     write(folder.resolve("start.sh"), 500);
     Path program = write(directory.resolve("server"), 600);
     files.allowCode(program.toString());
-    var unused = files.rewrite(folder + "/start.sh " + program);
+    var _ = files.rewrite(folder + "/start.sh " + program);
     assertThatThrownBy(files::collect).hasMessageContainingAll("the limit is", program.toString());
   }
 
@@ -117,8 +117,8 @@ class UploadedFilesTest {
   void theHomeDirectoryIsNeverUploaded() {
     Path home = Path.of(System.getProperty("user.home"));
     assumeTrue(Files.isDirectory(home) && home.getNameCount() > 0, "no home directory");
-    files.allow(home, unused -> false);
-    var unused = files.rewrite(home + "/start.sh");
+    files.allow(home, _ -> false);
+    var _ = files.rewrite(home + "/start.sh");
     assertThatThrownBy(files::collect).hasMessageContaining("your home directory");
   }
 
@@ -126,7 +126,7 @@ class UploadedFilesTest {
   void otherUsersOfAHostCannotChangeUploadedFiles() throws Exception {
     Path script = write(folder.resolve("start.sh"), 10);
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxrwxrw-"));
-    var unused = files.rewrite(script.toString());
+    var _ = files.rewrite(script.toString());
     TarArchiveEntry entry = Objects.requireNonNull(archive().get(COPY + "/start.sh"));
     assertThat(Integer.toOctalString(entry.getMode())).isEqualTo("754");
     assertThat(entry.getLongUserId()).isZero();
@@ -136,7 +136,7 @@ class UploadedFilesTest {
   void architecturesAreReadFromElfHeaders() throws Exception {
     Path script = Files.writeString(folder.resolve("start.sh"), "exec ./server-$(uname -m)\n");
     assertThat(script.toFile().setExecutable(true)).isTrue();
-    var unused = files.rewrite(script.toString());
+    var _ = files.rewrite(script.toString());
     assertThat(files.collect().architectures()).as("a script runs anywhere").isEmpty();
     Path intel = executable("server-x86_64", 62);
     Path arm = executable("server-aarch64", 183);

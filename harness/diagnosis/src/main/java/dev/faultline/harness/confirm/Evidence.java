@@ -289,7 +289,7 @@ final class Evidence {
       } else if (verdict instanceof Verdict.Valid) {
         run.effectiveSteps().stream()
             .flatMap(step -> failpointSite(step).stream())
-            .forEach(site -> passesBySite.computeIfPresent(site, (unused, passes) -> passes + 1));
+            .forEach(site -> passesBySite.computeIfPresent(site, (_, passes) -> passes + 1));
       }
     }
     return new FailureRates(

@@ -178,7 +178,6 @@ final class MovedFaults {
     if (fault.kind() == StandardFault.KILL) {
       return Optional.of(Action.CRASH);
     }
-    return Optional.of(Action.POWER_LOSS)
-        .filter(unused -> fault.variant() == DiskShape.LOST_WRITES);
+    return Optional.of(Action.POWER_LOSS).filter(_ -> fault.variant() == DiskShape.LOST_WRITES);
   }
 }

@@ -13,6 +13,7 @@ import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.register.RegisterWorkload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class OtherOperations {
         others.add(other);
       }
     }
-    return others;
+    return Collections.unmodifiableList(others);
   }
 
   private static List<String> interchangeableWorkloads(SystemDescription system) {

@@ -45,7 +45,7 @@ final class WrittenFiles {
    */
   Optional<String> untested() {
     return inEveryFailure
-        .filter(unused -> byOldBuild.containsAll(byNewBuild))
+        .filter(_ -> byOldBuild.containsAll(byNewBuild))
         .flatMap(files -> Sets.difference(files, byNewBuild).stream().findFirst());
   }
 

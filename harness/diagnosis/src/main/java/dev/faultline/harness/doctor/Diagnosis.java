@@ -111,7 +111,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
       List<Object> entry = List.of(history.keyNumber(event), stored);
       boolean mayStore = OutcomeCounts.isWrite(history, event) || history.f(event).equals("cas");
       if (history.type(event) == EventType.INVOKE && mayStore) {
-        writers.computeIfAbsent(entry, unused -> new LinkedHashSet<>()).add(node);
+        writers.computeIfAbsent(entry, _ -> new LinkedHashSet<>()).add(node);
       } else if (history.type(event) == EventType.OK && history.f(event).equals("read")) {
         readers.add(node);
         if (!value.equals(Json.NULL)) {
@@ -153,8 +153,8 @@ public record Diagnosis(boolean passed, List<String> advice) {
       Verdict verdict, History history, List<CheckResult> results) {
     CheckResult workload = results.getFirst();
     return switch (verdict) {
-      case Verdict.Unknown unused -> new Diagnosis(false, List.of());
-      case Verdict.Valid unused ->
+      case Verdict.Unknown _ -> new Diagnosis(false, List.of());
+      case Verdict.Valid _ ->
           new Diagnosis(
               false,
               workload.checker().equals(RulesChecker.NAME)
@@ -162,11 +162,11 @@ public record Diagnosis(boolean passed, List<String> advice) {
                       "The rules also hold for an empty system. Add a rule that compares a result with the number or sum of acknowledged operations.",
                       "If there is such a rule: " + DATA_DIRECTORY_ADVICE)
                   : List.of(DATA_DIRECTORY_ADVICE));
-      case Verdict.Invalid unused when hasViolationBeforeWipe(history, workload) ->
+      case Verdict.Invalid _ when hasViolationBeforeWipe(history, workload) ->
           failed(
               "The violation occurred before the wipe, so the nodes may have started with the data of the first control. "
                   + DATA_DIRECTORY_ADVICE);
-      case Verdict.Invalid unused ->
+      case Verdict.Invalid _ ->
           new Diagnosis(
               true,
               workload.verdict() instanceof Verdict.Invalid

@@ -13,6 +13,7 @@ import dev.faultline.nemeses.NodeState.Field;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.plan.FaultSequence;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ record MissingChecks(RoleDescription role) {
     }
     all.addAll(missingProgressCheck(scenario, system));
     all.addAll(missingWorkloads(system));
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private static List<Omission> missingProgressCheck(Scenario scenario, SystemDescription system) {
@@ -102,7 +103,7 @@ record MissingChecks(RoleDescription role) {
       } else {
         continue;
       }
-      subjects.computeIfAbsent(remedy, unused -> new ArrayList<>()).add(subject(check));
+      subjects.computeIfAbsent(remedy, _ -> new ArrayList<>()).add(subject(check));
     }
     return subjects;
   }

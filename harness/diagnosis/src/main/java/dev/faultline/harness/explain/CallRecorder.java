@@ -13,6 +13,7 @@ import dev.faultline.results.explain.Explanation.Stack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class CallRecorder implements Tracer {
                     new CallWindow(each.node, offset + each.fromNanos, offset + each.toNanos))
                 .toList());
     try (RunSetup setup = replay.candidate().prepare(Path.of(""))) {
-      var unused =
+      var _ =
           SimulatedRun.of(
               setup.request().with(recorder),
               CompletableFuture.anyOf(stopSignal, recorder.pastLastWindow));
@@ -84,7 +85,7 @@ final class CallRecorder implements Tracer {
         trees.add(new Stack(interval.fromNanos, interval.node, interval.title, tree, List.of()));
       }
     }
-    return trees;
+    return Collections.unmodifiableList(trees);
   }
 
   private List<String> callTreeLines(CallWindow window, SourceLines lines) {
@@ -94,7 +95,7 @@ final class CallRecorder implements Tracer {
             .filter(call -> window.contains(call.node(), call.nanos()))
             .toList();
     // One lookup for all frames is much faster than one per stack.
-    var unused = lines.resolve(within.stream().flatMap(call -> call.stack().stream()).toList());
+    var _ = lines.resolve(within.stream().flatMap(call -> call.stack().stream()).toList());
     CallTree tree = new CallTree();
     within.forEach(call -> tree.add(lines.resolve(call.stack())));
     return tree.lines();

@@ -39,7 +39,7 @@ final class CallTree {
     for (StackFrame frame : stack.reversed()) {
       if (caller == null || !isClosureOrGenerated(frame)) {
         StackFrame at = caller == null ? frame : caller;
-        node = node.callees.computeIfAbsent(frame.function(), unused -> new CallTree(at));
+        node = node.callees.computeIfAbsent(frame.function(), _ -> new CallTree(at));
       }
       caller = caller == null || !frame.file().equals(GO_GENERATED_FILE_NAME) ? frame : caller;
     }

@@ -170,7 +170,7 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
   private Trial trial(Key key) {
     return trials.computeIfAbsent(
         key,
-        unused -> {
+        _ -> {
           Candidate prefix = without(stepsAfter(key.size));
           return new Trial(
               key.size,
@@ -214,7 +214,7 @@ final class CauseSearch implements Experiment<CauseSearch.Trial> {
               fault.target()));
     }
     return Optional.ofNullable(fault.failpoint())
-        .filter(unused -> step.hasCrashCheck())
+        .filter(_ -> step.hasCrashCheck())
         .map(failpoint -> Fault.of(failpoint.at(failpoint.site(), UNREACHED_CALL), fault.nodes()));
   }
 

@@ -291,7 +291,7 @@ final class DiskLog {
             .or(() ->
                 fileCalls.reversed().stream()
                     .filter(call -> call.isWrite() && isUndoneBy(call, file))
-                    .filter(unused -> fileCalls.stream().anyMatch(call -> call.hasFailed))
+                    .filter(_ -> fileCalls.stream().anyMatch(call -> call.hasFailed))
                     .findFirst());
     Optional<Call> sync =
         fileCalls.stream()

@@ -96,7 +96,7 @@ public final class Explainer {
     this.progress = progress;
     this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
     this.storeLimit = new TimeLimit(timeLimit.plus(timeLimit.dividedBy(2)));
-    var unused = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes {@link #explain} return soon, with what it has found so far. */
@@ -230,7 +230,7 @@ public final class Explainer {
   private static boolean hasStrongerExplanation(ExplanationFiles files, Explanation current) {
     try {
       return replays(Explanation.read(files.explanation())) > replays(current);
-    } catch (IOException | StoredResultsException unused) {
+    } catch (IOException | StoredResultsException _) {
       return false; // There is none, or it is damaged.
     }
   }

@@ -205,7 +205,7 @@ final class MessageLog {
     IdentityHashMap<Object, Deque<Capture.Entry>> arrivals = new IdentityHashMap<>();
     for (Capture.Entry entry : entries) {
       if (entry.event() instanceof TraceEvent.MessageArrived arrived) {
-        arrivals.computeIfAbsent(arrived.message(), unused -> new ArrayDeque<>(1)).add(entry);
+        arrivals.computeIfAbsent(arrived.message(), _ -> new ArrayDeque<>(1)).add(entry);
       }
     }
     for (Capture.Entry entry : entries) {

@@ -114,7 +114,7 @@ final class OperationLinker {
       if (isRequest && (exchange == null || (key < 0 && !exchange.responseNanos.isEmpty()))) {
         exchange = new Exchange(items.get(i));
         open.put(key, exchange);
-        exchanges.computeIfAbsent(message.sentNanos(), unused -> new ArrayList<>()).add(exchange);
+        exchanges.computeIfAbsent(message.sentNanos(), _ -> new ArrayList<>()).add(exchange);
       }
       if (exchange != null) {
         exchange.messages.add(i);

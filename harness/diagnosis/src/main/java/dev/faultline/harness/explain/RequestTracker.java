@@ -86,7 +86,7 @@ final class RequestTracker {
     }
     boolean isGreeting = !lastRequestByConnection.containsKey(item.connection());
     if (!isGreeting) {
-      originByThread.compute(thread, (unused, previous) -> origins.get(item.message().id()));
+      originByThread.compute(thread, (_, previous) -> origins.get(item.message().id()));
     }
   }
 
@@ -95,7 +95,7 @@ final class RequestTracker {
     Message earlierPart = lastRequestByExchange.put(item.exchange(), request);
     lastRequestByConnection.put(item.connection(), request);
     Message origin =
-        originByThread.compute(thread, (unused, ofThread) -> originOfCall(request, ofThread));
+        originByThread.compute(thread, (_, ofThread) -> originOfCall(request, ofThread));
     if (request.from().equals(Message.CLIENT)) {
       origins.put(
           request.id(),

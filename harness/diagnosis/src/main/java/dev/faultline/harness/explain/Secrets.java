@@ -81,7 +81,7 @@ final class Secrets {
       return isJson
           ? JSON.readTree('"' + sent + '"').asString()
           : URLDecoder.decode(sent, StandardCharsets.UTF_8);
-    } catch (JacksonException | IllegalArgumentException unused) {
+    } catch (JacksonException | IllegalArgumentException _) {
       return sent;
     }
   }

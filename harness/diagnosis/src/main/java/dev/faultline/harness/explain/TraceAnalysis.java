@@ -116,7 +116,7 @@ final class TraceAnalysis {
     return Stream.of(
             damaged.stream().map(DamagedOperation::invocation),
             violation.impossibleInvocation().stream(),
-            violation.invocations().reversed().stream().filter(unused -> !replacesOthers))
+            violation.invocations().reversed().stream().filter(_ -> !replacesOthers))
         .flatMap(Function.identity())
         .distinct()
         .limit(MAX_OPERATIONS)

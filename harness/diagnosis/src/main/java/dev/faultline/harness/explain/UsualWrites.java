@@ -44,7 +44,7 @@ final class UsualWrites {
     this.tracker = tracker;
     for (Message request : successfulRequests) {
       writesByRequest
-          .computeIfAbsent(shape(request, REQUEST_WORDS), unused -> LinkedHashMultiset.create())
+          .computeIfAbsent(shape(request, REQUEST_WORDS), _ -> LinkedHashMultiset.create())
           .add(deliveredWrites(request));
     }
   }

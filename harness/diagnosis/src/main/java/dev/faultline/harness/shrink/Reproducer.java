@@ -93,7 +93,7 @@ final class Reproducer {
         reproductionNanos = runner.lastRunNanos();
       }
       return found.map(Reproduction::new);
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return Optional.empty(); // For example, fewer clients than the workload needs.
     }
   }
@@ -117,7 +117,7 @@ final class Reproducer {
         needsFaults = !anyFaultFreeRunMatches(original, this::hasOriginalFindingKind);
       }
       return needsFaults;
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return false; // The options require faults, so there is no control.
     }
   }

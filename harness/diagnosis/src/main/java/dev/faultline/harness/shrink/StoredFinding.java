@@ -43,7 +43,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
   public static StoredFinding read(Path directory, @Nullable String system) throws IOException {
     RunDirectory run = RunDirectory.open(directory);
     GivenOptions options = StoredScenario.read(run, system);
-    RunReport report = Reanalysis.of(run, Scenario.resolve(options), unused -> {});
+    RunReport report = Reanalysis.of(run, Scenario.resolve(options), _ -> {});
     if (!(report.verdict() instanceof Verdict.Invalid)) {
       throw new UserError(
           report.directory().path().toString(),

@@ -13,7 +13,7 @@ public final class TimeLimit {
   /** Creates a limit that expires {@code time} from now. */
   public TimeLimit(Duration time) {
     this.deadlineNanos = System.nanoTime() + time.toNanos();
-    var unused = expiration.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = expiration.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes the limit expire now. */

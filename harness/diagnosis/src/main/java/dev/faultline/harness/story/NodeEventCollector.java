@@ -40,9 +40,9 @@ public final class NodeEventCollector implements NodeWatch {
   @Override
   public void onEvent(NodeEvent event) {
     switch (event) {
-      case NodeEvent.ThreadRan unused -> {}
-      case NodeEvent.Preempted unused -> {}
-      case NodeEvent.SyscallReturned unused -> {}
+      case NodeEvent.ThreadRan _ -> {}
+      case NodeEvent.Preempted _ -> {}
+      case NodeEvent.SyscallReturned _ -> {}
       case NodeEvent.Sent sent -> narrator.onEvent(sent);
       default -> {
         isEmpty = false;

@@ -107,7 +107,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     try {
       fault.check(nodes);
       return true;
-    } catch (PlanException unused) {
+    } catch (PlanException _) {
       return false;
     }
   }

@@ -63,7 +63,7 @@ class TraceAnalysisTest {
             now(),
             event,
             List.of(new StackFrame(function, "", 0, "", 0)),
-            threads.computeIfAbsent(event.node() + client, unused -> new Object())));
+            threads.computeIfAbsent(event.node() + client, _ -> new Object())));
   }
 
   private int record(Object process, String type, String f, String value) {

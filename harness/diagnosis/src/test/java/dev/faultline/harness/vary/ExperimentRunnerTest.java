@@ -58,8 +58,7 @@ class ExperimentRunnerTest {
   @Tag("nightly")
   void runsInAdvanceDoNotChangeAnExperiment(int count) throws Exception {
     Adaptive experiment = new Adaptive();
-    try (Workers workers =
-        new Workers(Optional.of(count), PatchedJvm.Compilers.FIRST, unused -> {})) {
+    try (Workers workers = new Workers(Optional.of(count), PatchedJvm.Compilers.FIRST, _ -> {})) {
       assertThat(
               new ExperimentRunner(Optional.empty(), workers, new CompletableFuture<>())
                   .run(experiment))

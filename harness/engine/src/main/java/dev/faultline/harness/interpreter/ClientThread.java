@@ -205,9 +205,9 @@ final class ClientThread {
     @SuppressWarnings("CatchThrowable")
     void close(Client client) {
       try {
-        CompletionStage<?> closed = client.close().handle((unused, unused2) -> "");
+        CompletionStage<?> closed = client.close().handle((_, unused2) -> "");
         allClosed = CompletableFuture.allOf(allClosed, closed.toCompletableFuture());
-      } catch (Throwable unused) {
+      } catch (Throwable _) {
         // As above.
       }
     }

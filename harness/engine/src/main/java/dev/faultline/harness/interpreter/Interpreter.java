@@ -63,8 +63,8 @@ public final class Interpreter {
   private final ClientThread[] threads;
   private final ThreadSet allThreads;
 
-  private Consumer<FinishedOperation> observer = unused -> {};
-  private Predicate<FinishedOperation> needsNewClient = unused -> false;
+  private Consumer<FinishedOperation> observer = _ -> {};
+  private Predicate<FinishedOperation> needsNewClient = _ -> false;
   private ThreadSet freeThreads;
   private Processes processes;
   private @Nullable GeneratorRun run;
@@ -184,7 +184,7 @@ public final class Interpreter {
         thread.close();
       }
       TimedCall.start(
-          scheduler, deadline, "", closer::allClosed, (unused, unused2) -> closed.complete(null));
+          scheduler, deadline, "", closer::allClosed, (_, unused2) -> closed.complete(null));
     });
     return closed;
   }
@@ -238,13 +238,13 @@ public final class Interpreter {
             invoke(invocation.thread(), invocation.operation());
             requestPoll();
           }
-          case Step.Emit(Invocation invocation, Generator unused) ->
+          case Step.Emit(Invocation invocation, Generator _) ->
               schedulePollAt(invocation.timeNanos());
           case Step.Pending(Generator rest, long untilNanos) -> {
             generator = rest;
             schedulePollAt(untilNanos);
           }
-          case Step.Done unused -> finish();
+          case Step.Done _ -> finish();
         }
       } catch (Throwable thrown) {
         fail(thrown);

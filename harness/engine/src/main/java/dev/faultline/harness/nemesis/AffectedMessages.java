@@ -23,8 +23,8 @@ final class AffectedMessages {
     this.cluster = cluster;
     this.effects =
         switch (fault.fault().action().symptom()) {
-          case Symptom.NoResponse unused -> List.of(LinkEffect.DROP);
-          case Symptom.Delay unused -> List.of(LinkEffect.DELAY);
+          case Symptom.NoResponse _ -> List.of(LinkEffect.DROP);
+          case Symptom.Delay _ -> List.of(LinkEffect.DELAY);
           case Symptom.StallOrReset(Duration stall) ->
               stall.isPositive()
                   ? List.of(LinkEffect.LOSS, LinkEffect.RESET)

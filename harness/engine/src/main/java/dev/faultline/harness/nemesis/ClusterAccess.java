@@ -62,7 +62,7 @@ final class ClusterAccess {
   CompletionStage<Long> probe(Link link, int payloadBytes) {
     return cluster
         .probe(link, payloadBytes)
-        .whenComplete((roundTrip, unused) -> {
+        .whenComplete((roundTrip, _) -> {
           if (roundTrip != null) {
             loop.post(() -> silentSinceRestart.remove(link.to()));
           }

@@ -202,7 +202,7 @@ public final class ClusterFaults implements CustomFaults {
 
   private static CompletableFuture<String> failureMessageOrEmpty(CompletionStage<?> action) {
     return action
-        .handle((unused, error) -> error == null ? "" : StageFailure.message(error))
+        .handle((_, error) -> error == null ? "" : StageFailure.message(error))
         .toCompletableFuture();
   }
 
@@ -210,7 +210,7 @@ public final class ClusterFaults implements CustomFaults {
       RegisteredFault registered, String nodeOrClusterWideKey, Injection injection) {
     registered.injections().put(nodeOrClusterWideKey, injection);
     return setExitAllowed(registered, injection, true)
-        .thenCompose(unused -> firstRunningNode(registered, injection.nodes))
+        .thenCompose(_ -> firstRunningNode(registered, injection.nodes))
         .thenCompose(node -> {
           if (!node.runs()) {
             throw new FaultFailedException(node.name() + " does not run");
@@ -225,7 +225,7 @@ public final class ClusterFaults implements CustomFaults {
                 return true;
               });
         })
-        .whenComplete((unused, error) -> {
+        .whenComplete((_, error) -> {
           if (error != null) {
             injection.failure = StageFailure.message(error);
           }
@@ -274,9 +274,9 @@ public final class ClusterFaults implements CustomFaults {
     CompletionStage<Boolean> ended =
         node.runs() ? tryEnd(registered, node) : CompletableFuture.completedFuture(false);
     return ended
-        .thenCompose(unused -> forEachNode(registered, injection, cluster::kill))
-        .thenCompose(unused -> setExitAllowed(registered, injection, false))
-        .thenApply(unused -> true);
+        .thenCompose(_ -> forEachNode(registered, injection, cluster::kill))
+        .thenCompose(_ -> setExitAllowed(registered, injection, false))
+        .thenApply(_ -> true);
   }
 
   /**
@@ -299,7 +299,7 @@ public final class ClusterFaults implements CustomFaults {
               registered.provider().end(node);
               return true;
             })
-        .exceptionally(unused -> false);
+        .exceptionally(_ -> false);
   }
 
   /** Forces the fault to end. Completes with true, or fails if its probe still detects it. */
@@ -326,7 +326,7 @@ public final class ClusterFaults implements CustomFaults {
   private CompletionStage<Boolean> awaitCleared(
       RegisteredFault registered, FaultedNode node, boolean hasEnded, int pollsLeft) {
     return runWithTimeout(registered, () -> registered.provider().hasEffect(node))
-        .exceptionally(unused -> Optional.of(false))
+        .exceptionally(_ -> Optional.of(false))
         .thenCompose(hasEffect ->
             hasEffect.orElse(false) && pollsLeft > 1
                 ? CompletableFuture.supplyAsync(() -> pollsLeft - 1, this::runAfterPollInterval)

@@ -166,7 +166,7 @@ final class ClusterReconciler {
     customReconcilers
         .computeIfAbsent(
             fault,
-            unused ->
+            _ ->
                 new Reconciler<>(
                     Set.of(),
                     (targets, done) ->
@@ -182,7 +182,7 @@ final class ClusterReconciler {
                   access.customFaults.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
               gather(
                   affected.stream()
-                      .filter(unused -> mayCrashNodes)
+                      .filter(_ -> mayCrashNodes)
                       .<Consumer<Consumer<ReconcileResult>>>map(node -> node::reconcileProcess)
                       .toList(),
                   next -> onDone.accept(result.merge(next)));

@@ -43,9 +43,9 @@ final class ConditionWait {
               context.protocol.await(
                   event,
                   node -> step == null || node.equals(context.firstTargets.get(step)),
-                  unused -> onPolled(true));
+                  _ -> onPolled(true));
       case EndCondition.Writes(int count) -> onPolled(writesSinceStart() >= count);
-      case EndCondition.OtherLeader unused ->
+      case EndCondition.OtherLeader _ ->
           context.leaderFinder.find(
               leader -> onPolled(leader != null && !targets.contains(leader.node())));
     }
@@ -77,7 +77,7 @@ final class ConditionWait {
     return switch (condition) {
       case EndCondition.StepStarted(String step) ->
           isMet ? "it lasted until " + condition : step + " did not start";
-      case EndCondition.Observed unused ->
+      case EndCondition.Observed _ ->
           isMet
               ? "it lasted until the event '" + condition + "'"
               : "the event '" + condition + "' did not occur";
@@ -87,7 +87,7 @@ final class ConditionWait {
               : "it ended after only %s of %s"
                   .formatted(
                       NumberText.count(writesSinceStart()), NumberText.count(count, "write"));
-      case EndCondition.OtherLeader unused ->
+      case EndCondition.OtherLeader _ ->
           isMet ? "it lasted until another node was leader" : "no other node became leader";
     };
   }

@@ -223,7 +223,7 @@ public final class CrashChecks {
     }
     holdsWrites = reads > 0;
     boolean[] isUp = {false};
-    new HealCheck(context, List.of(), List.of(node), Set.of(), MAX_OUTAGE, unused -> isUp[0] = true)
+    new HealCheck(context, List.of(), List.of(node), Set.of(), MAX_OUTAGE, _ -> isUp[0] = true)
         .poll();
     await(() -> isUp[0], MAX_OUTAGE, () -> read(failpoint, node), this::stop);
   }

@@ -108,7 +108,7 @@ final class EffectProbes {
     FaultVisibility visibility = new FaultVisibility(context, fault.id());
     Map<String, Probe<?>> probes = new LinkedHashMap<>();
     switch (fault.fault().action().symptom()) {
-      case Symptom.NoResponse unused -> probeSilence(visibility, probes);
+      case Symptom.NoResponse _ -> probeSilence(visibility, probes);
       case Symptom.Delay delay ->
           observableLinks(visibility)
               .forEach(link -> probes.put(link.toString(), delayProbe(link, delay)));
@@ -120,8 +120,8 @@ final class EffectProbes {
               probes,
               node -> visibility.faultsImplyCondition(node, condition),
               node -> conditionProbe(node, condition));
-      case Symptom.CallHit unused -> {}
-      case Symptom.ClockSkew unused ->
+      case Symptom.CallHit _ -> {}
+      case Symptom.ClockSkew _ ->
           addTargetProbes(probes, visibility::canObserveClock, this::clockProbe);
       case Symptom.DiskFault(DiskState disk) ->
           addTargetProbes(probes, visibility::canObserveDisk, node -> diskProbe(node, disk));
@@ -138,7 +138,7 @@ final class EffectProbes {
             .forEach(node ->
                 probes.put(isClusterWide ? custom.label() : node, customProbe(custom, node)));
       }
-      case Symptom.Unreachable unused -> {
+      case Symptom.Unreachable _ -> {
         probeSilence(visibility, probes);
         if (fault.targets().stream().allMatch(context.access::supportsStatusQueries)
             && checkTimeForTwoProbes(timeout)) {
@@ -226,7 +226,7 @@ final class EffectProbes {
     return new Probe<>(
         () -> context.access.probe(link, delay.payloadBytes()),
         ClusterAccess.QUERY_TIMEOUT.plus(minDelay.multipliedBy(6)),
-        (roundTrip, unused) ->
+        (roundTrip, _) ->
             roundTrip == null
                 ? null
                 : roundTrip >= minDelay.toNanos()
@@ -241,7 +241,7 @@ final class EffectProbes {
     return new Probe<>(
         () -> context.access.probe(link, 0),
         ClusterAccess.QUERY_TIMEOUT.plus(stall),
-        (roundTrip, unused) -> {
+        (roundTrip, _) -> {
           if (roundTrip == null) {
             return failureCounts ? "" : null;
           }
@@ -259,7 +259,7 @@ final class EffectProbes {
     return new Probe<>(
         () -> context.access.customFaults.poll(custom, node),
         ClusterAccess.LONG_ACTION_TIMEOUT,
-        (result, unused) -> {
+        (result, _) -> {
           if (result == null) {
             return null;
           }
@@ -275,8 +275,7 @@ final class EffectProbes {
     return new Probe<>(
         () -> context.access.cluster.readClock(node),
         ClusterAccess.QUERY_TIMEOUT,
-        (reading, unused) ->
-            reading == null ? null : clocks.contradiction(node, reading).orElse(""));
+        (reading, _) -> reading == null ? null : clocks.contradiction(node, reading).orElse(""));
   }
 
   /**
@@ -287,7 +286,7 @@ final class EffectProbes {
     return new Probe<>(
         () -> context.access.cluster.probeDisk(node),
         ClusterAccess.QUERY_TIMEOUT.plus(expected.syncDelay().multipliedBy(4)),
-        (observed, unused) ->
+        (observed, _) ->
             observed == null
                 ? null
                 : observed.syncDelay().multipliedBy(2).compareTo(expected.syncDelay()) >= 0

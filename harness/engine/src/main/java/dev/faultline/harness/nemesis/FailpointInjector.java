@@ -51,7 +51,7 @@ final class FailpointInjector extends Injector {
 
   void arm() {
     isArmed = true;
-    var unused =
+    var _ =
         context.access.cluster.arm(definition.id(), failpoint, candidates).thenAccept(this::onHit);
   }
 

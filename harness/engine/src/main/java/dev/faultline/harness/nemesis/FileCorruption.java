@@ -92,7 +92,7 @@ final class FileCorruption implements Corruption {
           backups.put(
               file.name(), new Backup(read(channel, 0, (int) file.usedBytes()), file.sizeBytes()));
           freeBytes -= file.usedBytes();
-        } catch (NoSuchFileException unused) {
+        } catch (NoSuchFileException _) {
           // The running node has just removed it.
         }
       }
@@ -243,7 +243,7 @@ final class FileCorruption implements Corruption {
           found.add(new DataFile(name, path, sizeBytes, usedBytes));
         }
       }
-    } catch (NoSuchFileException | AccessDeniedException unused) {
+    } catch (NoSuchFileException | AccessDeniedException _) {
       // A running node has just removed it, or it belongs to another user.
     }
   }

@@ -58,7 +58,7 @@ final class HealCheck {
       subjects.add(
           new Subject(
               link + " does not answer",
-              () -> context.access.probe(link, 0).thenApply(unused -> true),
+              () -> context.access.probe(link, 0).thenApply(_ -> true),
               visibility ->
                   !visibility.isUnaffected(link)
                       || exited.contains(link.from())
@@ -77,8 +77,8 @@ final class HealCheck {
       subjects.add(
           new Subject(
               node + " does not answer status queries",
-              () -> cluster.status(node).thenApply(unused -> true),
-              unused -> exited.contains(node) || !context.reconciler.faults().shouldRespond(node)));
+              () -> cluster.status(node).thenApply(_ -> true),
+              _ -> exited.contains(node) || !context.reconciler.faults().shouldRespond(node)));
     }
   }
 
@@ -99,7 +99,7 @@ final class HealCheck {
     context.access.call(
         subject.isHealthy(),
         ClusterAccess.QUERY_TIMEOUT,
-        (isHealthy, unused) -> {
+        (isHealthy, _) -> {
           inFlight.remove(subject);
           if (isHealthy != null && isHealthy) {
             subjects.remove(subject);

@@ -28,7 +28,7 @@ record LeaderFinder(ClusterAccess access) {
       access.call(
           () -> cluster.status(node),
           ClusterAccess.QUERY_TIMEOUT,
-          (status, unused) -> poll.onResponse(status));
+          (status, _) -> poll.onResponse(status));
     }
   }
 

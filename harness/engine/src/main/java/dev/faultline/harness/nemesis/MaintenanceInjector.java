@@ -30,7 +30,7 @@ final class MaintenanceInjector extends Injector {
     context.access.call(
         () -> context.access.customFaults.perform(operation, node),
         definition.duration(),
-        (unused, error) -> {
+        (_, error) -> {
           if (error == null) {
             finish(Effect.EFFECTIVE, "it finished");
           } else if (StageFailure.cause(error) instanceof Maintenance.RejectedException) {

@@ -90,7 +90,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     access.call(
         () -> cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
-        (reported, unused) -> {
+        (reported, _) -> {
           NodeCondition observed =
               reported == NodeCondition.EXITED && states.mayRestart(node)
                   ? NodeCondition.DOWN
@@ -180,7 +180,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     access.call(
         action.call(),
         ClusterAccess.ACTION_TIMEOUT,
-        (unused, error) -> {
+        (_, error) -> {
           if (error != null) {
             cachedCondition = null;
             onDone.accept(failureResult(action, error));

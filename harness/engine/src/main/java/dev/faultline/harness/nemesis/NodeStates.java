@@ -72,16 +72,16 @@ final class NodeStates {
       return Optional.of(node + " already has that version");
     }
     return firstCrashed
-        .filter(unused -> !refusedRollback.contains(node))
+        .filter(_ -> !refusedRollback.contains(node))
         .map(other -> other + " has crashed")
         .or(() ->
             firstToRefuseRollback
-                .filter(unused -> !isUpgrade)
+                .filter(_ -> !isUpgrade)
                 .map(other -> other + " refused its rollback"));
   }
 
   void recordInstalledVersion(String node, boolean isUpgraded) {
-    var unused = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
+    var _ = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
     wereAllUpgraded |= areAllUpgraded();
     log.version(node, isUpgraded, Optional.empty());
   }

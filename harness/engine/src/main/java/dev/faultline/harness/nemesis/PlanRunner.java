@@ -323,8 +323,8 @@ public final class PlanRunner {
       }
       return suspender
           .suspend(maxWait)
-          .thenCompose(unused -> check.get())
-          .whenComplete((unused, failure) -> suspender.resume());
+          .thenCompose(_ -> check.get())
+          .whenComplete((_, failure) -> suspender.resume());
     });
   }
 

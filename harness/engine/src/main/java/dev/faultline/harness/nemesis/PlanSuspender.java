@@ -44,7 +44,7 @@ final class PlanSuspender {
       restart.run();
       return;
     }
-    var unused =
+    var _ =
         suspend(maxWait)
             .thenCompose(suspended -> current.awaitOpen())
             .thenAccept(isOpen -> {
@@ -67,7 +67,7 @@ final class PlanSuspender {
       restart.run();
       return;
     }
-    var unused =
+    var _ =
         (maxWait.isZero()
                 ? CompletableFuture.completedFuture(false)
                 : check.tryDuringFaults(isLast))

@@ -78,7 +78,7 @@ final class ProtocolWatcher {
       for (String name : access.roles.clientNodes()) {
         WatchedNode node = new WatchedNode(name);
         nodes.put(name, node);
-        var unused = node.refresh();
+        var _ = node.refresh();
       }
     }
     Wait wait = new Wait(event, eligible, onEvent);
@@ -111,7 +111,7 @@ final class ProtocolWatcher {
         access.call(
             () -> refreshEnds(sender, receiver),
             MAX_MESSAGE_DELAY,
-            (unused, timeout) -> {
+            (_, timeout) -> {
               if (timeout == null && !isCut.test(link)) {
                 classifyMessage(link, sender.status, receiver.status);
               }

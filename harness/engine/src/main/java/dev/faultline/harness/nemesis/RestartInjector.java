@@ -77,7 +77,7 @@ final class RestartInjector extends Injector {
     context.access.call(
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
-        (condition, unused) -> {
+        (condition, _) -> {
           if (step.ended()) {
             return;
           }
@@ -116,7 +116,7 @@ final class RestartInjector extends Injector {
             context.access.call(
                 () -> context.access.cluster.terminate(node),
                 ClusterAccess.ACTION_TIMEOUT,
-                (unused, unused2) -> awaitShutdownThenKill(deadlineNanos)));
+                (_, unused2) -> awaitShutdownThenKill(deadlineNanos)));
   }
 
   private Duration gracePeriod() {
@@ -127,7 +127,7 @@ final class RestartInjector extends Injector {
     context.access.call(
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
-        (condition, unused) -> {
+        (condition, _) -> {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
             killThenApplyChange();
           } else if (context.access.loop.nowNanos() >= deadlineNanos) {
@@ -167,7 +167,7 @@ final class RestartInjector extends Injector {
       context.access.call(
           () -> context.access.cluster.install(node, installsNewVersion()),
           ClusterAccess.LONG_ACTION_TIMEOUT,
-          (unused, error) -> {
+          (_, error) -> {
             if (error == null) {
               context.nodes.recordInstalledVersion(node, installsNewVersion());
               step.recordEffect(Effect.EFFECTIVE, "");

@@ -56,8 +56,8 @@ public final class RestartScheduler {
   private boolean isFirstRollback = true;
   private boolean isRollingBack;
   private @Nullable RestartInjector awaitingReads;
-  private LongPredicate hasServedSince = unused -> true;
-  private LongPredicate isUndecided = unused -> false;
+  private LongPredicate hasServedSince = _ -> true;
+  private LongPredicate isUndecided = _ -> false;
 
   /** Null if the run has no such check, or it has begun. */
   private @Nullable Supplier<CompletionStage<Boolean>> fullRollbackCheck;
@@ -103,7 +103,7 @@ public final class RestartScheduler {
             context.access.call(
                 () -> context.access.cluster.backUp(node, corruption),
                 ClusterAccess.LONG_ACTION_TIMEOUT,
-                (unused, error) -> {
+                (_, error) -> {
                   if (error != null) {
                     context.log.reportProblem(
                         step.id() + ": the backup failed: " + StageFailure.message(error));
@@ -172,7 +172,7 @@ public final class RestartScheduler {
       return;
     }
     fullRollbackCheck = null;
-    var unused =
+    var _ =
         check
             .get()
             .whenComplete((hasServed, failure) -> {
@@ -289,7 +289,7 @@ public final class RestartScheduler {
     context.access.call(
         () -> isReady(node),
         ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
-        (isReady, unused) -> {
+        (isReady, _) -> {
           if (Boolean.TRUE.equals(isReady)) {
             queryAndLogVersion(node, onDone);
           } else {
@@ -306,7 +306,7 @@ public final class RestartScheduler {
             ? context.access.cluster.status(node).thenApply(status -> status.leader() != null)
             : CompletableFuture.completedFuture(true);
     return hasLeader.thenCombine(
-        context.access.cluster.checkHealth(node), (leaderKnown, unused) -> leaderKnown);
+        context.access.cluster.checkHealth(node), (leaderKnown, _) -> leaderKnown);
   }
 
   private void queryAndLogVersion(String node, Runnable onDone) {
@@ -314,7 +314,7 @@ public final class RestartScheduler {
     context.access.call(
         () -> context.access.cluster.version(node),
         ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
-        (version, unused) -> {
+        (version, _) -> {
           if (version != null && version.isPresent() && isUpgraded == nodes.isUpgraded(node)) {
             context.log.version(node, isUpgraded, version);
           }

@@ -131,7 +131,7 @@ final class TargetLookup {
       context.access.call(
           () -> context.access.cluster.condition(node),
           ClusterAccess.QUERY_TIMEOUT,
-          (condition, unused) -> {
+          (condition, _) -> {
             if (condition != null) {
               conditions.put(node, condition);
             }
@@ -160,7 +160,7 @@ final class TargetLookup {
             Set.of(),
             fault.disconnectedNodes(),
             definition.duration(),
-            unused -> {
+            _ -> {
               if (!step.ended()) {
                 startLookup(); // The leader may have changed meanwhile.
               }

@@ -40,7 +40,7 @@ final class CleanupWatchdog implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(Redirect.DISCARD)
               .start());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }
@@ -51,8 +51,8 @@ final class CleanupWatchdog implements AutoCloseable {
       Thread.sleep(POLL_INTERVAL_MILLIS);
     }
     try {
-      var unused = RunFiles.sweeper().sweep();
-    } catch (IOException unused) {
+      var _ = RunFiles.sweeper().sweep();
+    } catch (IOException _) {
       // The ledger remains, so the next run tries again and reports the error.
     }
     System.exit(0); // The client of a container engine or a database may have left threads.

@@ -79,7 +79,7 @@ public final class ClusterSession implements Closeable {
     CompletionStage<T> result =
         completedFuture(task)
             .thenComposeAsync(
-                unused -> running == null ? start(current).thenCompose(task) : task.apply(running),
+                _ -> running == null ? start(current).thenCompose(task) : task.apply(running),
                 current.scheduler()::post);
     if (!isSimulated()) {
       return current.await(result);
@@ -87,7 +87,7 @@ public final class ClusterSession implements Closeable {
     try {
       return current.await(
           result
-              .handle((unused, unused2) ->
+              .handle((_, unused2) ->
                   current
                       .blocking()
                       .call(() -> {
@@ -171,7 +171,7 @@ public final class ClusterSession implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    try (RunEnvironment unused = environment) {
+    try (var _ = environment) {
       stop();
     } finally {
       environment = null;

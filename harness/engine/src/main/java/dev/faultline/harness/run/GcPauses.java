@@ -19,7 +19,7 @@ final class GcPauses implements AutoCloseable {
           .map(NotificationEmitter.class::cast)
           .toList();
   private final NotificationListener listener =
-      (notification, unused) -> {
+      (notification, _) -> {
         if (notification.getUserData() instanceof CompositeData data
             && notification
                 .getType()

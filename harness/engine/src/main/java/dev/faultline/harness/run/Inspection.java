@@ -75,7 +75,7 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
           }
           replayed.add(event);
         };
-    var unused =
+    var _ =
         environment.awaitUnlessAbandoned(
             new ClusterPhase(
                     request,
@@ -109,7 +109,7 @@ public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
   private void writeStacks(Path directory) throws IOException {
     SourceLines sourceLines = new SourceLines();
     // Resolving all frames together starts addr2line only once for each binary.
-    var unused =
+    var _ =
         sourceLines.resolve(
             nodes.stream()
                 .flatMap(node -> node.snapshot.threads().stream())

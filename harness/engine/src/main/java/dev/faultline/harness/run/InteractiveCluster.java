@@ -118,8 +118,7 @@ public final class InteractiveCluster implements AutoCloseable {
             new SupportedFaults(cluster.roles(), capabilities, customFaults.offers()));
     Scheduler scheduler = environment.scheduler();
     this.restartWatch = new ClusterWatch(scheduler, cluster);
-    var unused =
-        new Supervisor(request.restartStages(), log, cluster, restartWatch, this::activeFaults);
+    var _ = new Supervisor(request.restartStages(), log, cluster, restartWatch, this::activeFaults);
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, restartWatch), log);
     this.nemesis = newPlanRunner();
   }
@@ -244,7 +243,7 @@ public final class InteractiveCluster implements AutoCloseable {
     CompletionStage<List<String>> ready =
         start
             .awaitReady(cluster, watch)
-            .handle((unused, failure) ->
+            .handle((_, failure) ->
                 failure == null
                     ? List.of()
                     : List.of(Throwables.getRootCause(failure).getMessage() + ""));

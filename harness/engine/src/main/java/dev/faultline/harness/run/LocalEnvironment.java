@@ -128,7 +128,7 @@ final class LocalEnvironment implements RunEnvironment {
   public <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage, Interruptions interruptions)
       throws EnvironmentException, IOException {
     CountDownLatch done = new CountDownLatch(1);
-    var unused = stage.whenComplete((result, failure) -> done.countDown());
+    var _ = stage.whenComplete((result, failure) -> done.countDown());
     AtomicInteger silentSeconds = new AtomicInteger();
     while (!Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(1))) {
       if (silentSeconds.incrementAndGet()
@@ -187,7 +187,7 @@ final class LocalEnvironment implements RunEnvironment {
   public void beforeShutdown() {
     try {
       ShutdownMark.write(directory.logs());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Errors that are logged during the shutdown are then reported as warnings.
     }
   }
@@ -281,8 +281,8 @@ final class LocalEnvironment implements RunEnvironment {
             ClientLauncher.logIn(directory.logs()),
             request
                 .certificates()
-                .map(unused ->
-                    RunCertificates.clientFilesIn(RunFiles.certificatesDirectory(directory))));
+                .map(
+                    _ -> RunCertificates.clientFilesIn(RunFiles.certificatesDirectory(directory))));
     launcher.registerIn(ledger);
     return launcher;
   }

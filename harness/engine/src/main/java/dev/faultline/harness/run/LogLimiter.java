@@ -21,7 +21,7 @@ final class LogLimiter implements AutoCloseable {
   /** Starts watching the logs in {@code directory}, if there is one. */
   LogLimiter(Optional<Path> directory) {
     if (directory.isPresent()) {
-      var unused =
+      var _ =
           timer.scheduleWithFixedDelay(
               () -> apply(directory.get()),
               INTERVAL.toMillis(),
@@ -33,7 +33,7 @@ final class LogLimiter implements AutoCloseable {
   private static void apply(Path directory) {
     try {
       LogLimit.apply(directory);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // A log was deleted before another attempt to start the cluster.
     }
   }

@@ -39,7 +39,7 @@ public final class Run {
   private final RunListener listener;
   private final Interruptions interruptions = new Interruptions();
   private final @Nullable MetricsCollector metrics;
-  private Function<History, Map<RunMetric, Double>> performanceMetrics = unused -> Map.of();
+  private Function<History, Map<RunMetric, Double>> performanceMetrics = _ -> Map.of();
 
   public Run(RunRequest request, RunListener listener) {
     this(request, listener, null);
@@ -121,7 +121,7 @@ public final class Run {
     } catch (EnvironmentException e) {
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
       if (isSimulated()) {
-        var unused = files.trimData(directory, /* isReproducible= */ false);
+        var _ = files.trimData(directory, /* isReproducible= */ false);
       }
       new MaskedEvidence(directory).finish(true, request.keepData()).ifPresent(listener::phase);
       throw e;

@@ -65,7 +65,7 @@ record RunExecutor(
     ClusterPhase cluster =
         new ClusterPhase(request, environment, recorder, listener, interruptions, metrics);
     try (environment;
-        LogLimiter unused = new LogLimiter(environment.logDirectory())) {
+        var _ = new LogLimiter(environment.logDirectory())) {
       if (environment.awaitUnlessAbandoned(cluster.execute(), interruptions).isEmpty()) {
         return Optional.empty();
       }
@@ -109,10 +109,10 @@ record RunExecutor(
             interruptions
                 .interrupted()
                 .handleAsync(
-                    (unused, unused2) -> true,
+                    (_, unused2) -> true,
                     CompletableFuture.delayedExecutor(
                         CHECK_TIME_AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS)));
-    CompletableFuture.anyOf(results.exceptionally(unused -> List.of()), stop).join();
+    CompletableFuture.anyOf(results.exceptionally(_ -> List.of()), stop).join();
     if (results.isDone()) {
       try {
         return Optional.of(results.join());

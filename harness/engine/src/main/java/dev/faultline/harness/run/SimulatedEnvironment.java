@@ -156,8 +156,8 @@ final class SimulatedEnvironment implements RunEnvironment {
         closed.complete(true);
       });
       try {
-        var unused = await(closed);
-      } catch (StuckRunException unused) {
+        var _ = await(closed);
+      } catch (StuckRunException _) {
         // The run's own reason is reported.
       }
     }

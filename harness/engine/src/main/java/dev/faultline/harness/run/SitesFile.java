@@ -17,7 +17,7 @@ final class SitesFile {
   static void write(RunDirectory directory, List<SiteCount> sites) throws IOException {
     SourceLines lines = new SourceLines();
     // Resolving all frames at once runs addr2line once per binary.
-    var unused =
+    var _ =
         lines.resolve(
             sites.stream().flatMap(each -> each.site().applicationFrames().stream()).toList());
     StringBuilder text = new StringBuilder();

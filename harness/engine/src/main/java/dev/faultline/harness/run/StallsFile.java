@@ -36,7 +36,7 @@ public final class StallsFile {
     }
     SourceLines lines = new SourceLines();
     // Resolving all frames at once runs addr2line once per binary.
-    var unused = lines.resolve(stalls.stream().flatMap(each -> each.stack().stream()).toList());
+    var _ = lines.resolve(stalls.stream().flatMap(each -> each.stack().stream()).toList());
     List<Stall> described = new ArrayList<>();
     for (ThreadStall each : stalls) {
       List<String> stack =

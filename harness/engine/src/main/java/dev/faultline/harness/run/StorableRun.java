@@ -88,7 +88,7 @@ final class StorableRun {
       writeHistoryAndMarkLatest(run.get().history());
       SitesFile.write(directory, run.get().sites());
       StallsFile.write(directory, environment.threadStalls(run.get().history()));
-      var unused = store.store(record.orElseThrow(), data, false);
+      var _ = store.store(record.orElseThrow(), data, false);
     }
     return run;
   }
@@ -98,7 +98,7 @@ final class StorableRun {
   }
 
   private void writeHistoryAndMarkLatest(History history) throws IOException {
-    try (HistoryRecorder file = HistoryRecorder.create(directory.historyNdjson(), unused -> {})) {
+    try (HistoryRecorder file = HistoryRecorder.create(directory.historyNdjson(), _ -> {})) {
       for (int i = 0; i < history.size(); i++) {
         file.record(history.event(i));
       }

@@ -64,7 +64,7 @@ final class WorkerMain {
   private WorkerReply runAndStore(RunRequest request, CoordinatorConnection.Job control)
       throws IOException, EnvironmentException {
     Run run = new Run(request, RunListener.SILENT);
-    var unused = control.cancellation().thenRun(run::interrupt);
+    var _ = control.cancellation().thenRun(run::interrupt);
     files.writeRunDirectory(run.execute().directory().path());
     return new WorkerReply(WorkerFiles.VERSION, Status.CHECKED, null, Map.of());
   }

@@ -67,7 +67,7 @@ public final class Workers implements Closeable {
 
   /** Returns workers that execute one run at a time. */
   public static Workers single() {
-    return new Workers(Optional.of(1), PatchedJvm.Compilers.FIRST, unused -> {});
+    return new Workers(Optional.of(1), PatchedJvm.Compilers.FIRST, _ -> {});
   }
 
   /** Returns the number of simulations of unmodified programs that can now execute at once. */
@@ -121,7 +121,7 @@ public final class Workers implements Closeable {
   public SimulationResult simulate(SimulationTask task, CompletableFuture<?> cancellation)
       throws IOException, EnvironmentException {
     if (!task.request().simulatesPrograms()) {
-      return task.execute(cancellation, unused -> {}, () -> {});
+      return task.execute(cancellation, _ -> {}, () -> {});
     }
     return inOwnJvm(
         task.request(),
@@ -131,14 +131,14 @@ public final class Workers implements Closeable {
           }
           SimulationResult result =
               lease.isLocal()
-                  ? task.execute(cancellation, unused -> {}, () -> {})
+                  ? task.execute(cancellation, _ -> {}, () -> {})
                   : new RemoteRun(lease.process()).simulate(task, cancellation, methodCoverage);
           if (lease.isLocal() && result instanceof SimulationResult.Checked) {
             localCoverage
                 .takeChanges()
                 .forEach((name, ran) -> methodCoverage.merge(name, ran, Boolean::logicalOr));
           }
-          if (result instanceof SimulationResult.Failed(WorkerLostException lost, var unused)) {
+          if (result instanceof SimulationResult.Failed(WorkerLostException lost, var _)) {
             warnings.accept(
                 "the run with seed %s was lost: %s"
                     .formatted(task.request().scenario().seed(), lost.getMessage()));

@@ -22,7 +22,7 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
               "FILE",
               "",
               "File in which an external chaos tool logs its faults, in lines such as '2026-11-23T15:45:21Z loss n1,n2 begin'. They are added to the history.",
-              (given, unused) -> given.nonEmptyText().map(given::file),
+              (given, _) -> given.nonEmptyText().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
           .unusedWhen(ChaosSettings::unusedReason);
 

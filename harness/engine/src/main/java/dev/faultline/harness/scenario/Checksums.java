@@ -54,7 +54,7 @@ public final class Checksums {
       String content = Files.readString(file, ISO_8859_1);
       String masked = content.contains("\0") ? content : SecretMask.OUTPUT.withoutSecrets(content);
       return Hashing.sha256().hashString(masked, ISO_8859_1).toString();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return "";
     }
   }
@@ -75,7 +75,7 @@ public final class Checksums {
         }
       }
       return checksum;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return "";
     }
   }

@@ -45,7 +45,7 @@ public record ClusterSettings(
           "NAME",
           "raft",
           "System under test: a name from 'list systems', a system or Docker Compose file (*.yaml), or a class name.",
-          (given, unused) ->
+          (given, _) ->
               SystemFile.isFilePath(given.text())
                   ? given.file(given.text()).toString()
                   : Systems.canonicalName(given.text()),
@@ -57,7 +57,7 @@ public record ClusterSettings(
           "JARS",
           "",
           "Comma-separated jars with custom systems, drivers, workloads or faults.",
-          (given, unused) -> given.commaSeparatedElements().map(given::file).toList(),
+          (given, _) -> given.commaSeparatedElements().map(given::file).toList(),
           ScenarioKey::quotedList);
 
   public static final ScenarioKey<Optional<String>> DEVIATION =
@@ -87,7 +87,7 @@ public record ClusterSettings(
           "KIND",
           "",
           "How network faults are injected: proxies (a TCP proxy on each link), packets (a packet filter) or direct (no network faults). Default: the first that supports the faults.",
-          (given, unused) ->
+          (given, _) ->
               given
                   .nonEmptyText()
                   .map(text ->
@@ -122,7 +122,7 @@ public record ClusterSettings(
           "ARGS",
           "",
           "Extra arguments for every node's program, separated by spaces. NAME=VALUE sets an option of a system file or a variable of a compose file; several may be joined by commas.",
-          (given, unused) -> ProgramArguments.split(String.join(" ", given.parts())),
+          (given, _) -> ProgramArguments.split(String.join(" ", given.parts())),
           arguments -> arguments.isEmpty() ? "" : ScenarioKey.quoted(String.join(" ", arguments)));
 
   public static final ScenarioKey<List<String>> SERVICES =
@@ -131,7 +131,7 @@ public record ClusterSettings(
           "NAMES",
           "",
           "Comma-separated services of a compose file to inject faults into. Default: all but one-off jobs and clients.",
-          (given, unused) -> given.commaSeparatedElements().toList(),
+          (given, _) -> given.commaSeparatedElements().toList(),
           ScenarioKey::quotedList);
 
   public static final ScenarioKey<Integer> NODES =
@@ -185,7 +185,7 @@ public record ClusterSettings(
 
   private static Optional<String> listedNodeCount(
       ScenarioKey<? extends List<?>> key, GivenOptions all) {
-    return all.text(key).map(unused -> "" + key.read(all).size());
+    return all.text(key).map(_ -> "" + key.read(all).size());
   }
 
   public List<String> nodeNames() {

@@ -72,7 +72,7 @@ public record FaultSettings(
     List<String> patterns =
         given.commaSeparatedElements().map(text -> text.replaceFirst("/$", "")).toList();
     for (String pattern : patterns) {
-      var unused = glob(pattern);
+      var _ = glob(pattern);
       if (pattern.isEmpty()
           || pattern.startsWith("/")
           || List.of(pattern.split("/", -1)).contains("..")) {
@@ -131,7 +131,7 @@ public record FaultSettings(
               "CONDITION",
               "",
               "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
-              (given, unused) -> given.nonEmptyText().map(EndCondition::parse),
+              (given, _) -> given.nonEmptyText().map(EndCondition::parse),
               until -> until.map(EndCondition::toString).orElse(""))
           .unusedWhen(FaultSettings::lengthUnusedReason);
 
@@ -141,7 +141,7 @@ public record FaultSettings(
           "FILE",
           "",
           "Inject exactly the faults of this plan instead of random ones: a file such as a run's plan.json, or its JSON text.",
-          (given, unused) -> given.nonEmptyText().map(PlanSource::parse),
+          (given, _) -> given.nonEmptyText().map(PlanSource::parse),
           plan -> plan.map(source -> ScenarioKey.quoted(source.text())).orElse(""));
 
   public static final ScenarioKey<Boolean> FINAL_RESTART =
@@ -188,7 +188,7 @@ public record FaultSettings(
           "PATTERNS",
           "",
           "Comma-separated patterns, such as *.wal, of the files or directories that the fault corrupt may damage. Default: all in a node's data directory.",
-          (given, unused) -> parseCorruptFilePatterns(given),
+          (given, _) -> parseCorruptFilePatterns(given),
           ScenarioKey::quotedList);
 
   public static final ScenarioKey<List<FailpointText>> FAILPOINT =
@@ -197,7 +197,7 @@ public record FaultSettings(
               "SPEC",
               "",
               "Add a fault at a system call or a lock of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
-              (given, unused) -> parseFailpoints(given.text()),
+              (given, _) -> parseFailpoints(given.text()),
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
           .unusedWhen(FaultSettings::unusedReasonIfPlanGiven);
 
@@ -209,7 +209,7 @@ public record FaultSettings(
               "Add chains of faults that follow the protocol's state in a simulated program. Comma-separated: "
                   + String.join(", ", labels(List.of(FaultSequence.values())))
                   + ".",
-              (given, unused) ->
+              (given, _) ->
                   COMMAS
                       .splitToStream(given.text())
                       .map(name ->
@@ -286,7 +286,7 @@ public record FaultSettings(
     }
     try {
       return !Systems.ofClassPath().named(system).faults().isEmpty();
-    } catch (UserError | IllegalArgumentException unused) {
+    } catch (UserError | IllegalArgumentException _) {
       return true; // Loading the system reports the error.
     }
   }

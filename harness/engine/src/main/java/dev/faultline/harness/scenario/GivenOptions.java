@@ -205,9 +205,9 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
       case SystemChoice.DefinitionFile file ->
           withDefaultsOf(file.content(), /* isBuiltIn= */ false);
       case SystemChoice.Composed composed -> withDefaultsOf(composed.compose());
-      case SystemChoice.Registered unused -> this;
-      case SystemChoice.JavaClass unused -> this;
-      case SystemChoice.Unreadable unused -> this;
+      case SystemChoice.Registered _ -> this;
+      case SystemChoice.JavaClass _ -> this;
+      case SystemChoice.Unreadable _ -> this;
     };
   }
 
@@ -235,7 +235,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
   public GivenOptions withFaultsAsDefault() {
     Map<ScenarioKey<?>, RawValue> changed = new LinkedHashMap<>(options);
     changed.computeIfPresent(
-        FaultSettings.FAULTS, (unused, faults) -> new RawValue(faults.text(), DEFAULT_FAULTS));
+        FaultSettings.FAULTS, (_, faults) -> new RawValue(faults.text(), DEFAULT_FAULTS));
     return derive(changed);
   }
 
@@ -264,7 +264,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
   private static List<String> parts(ScenarioKey<?> key, YamlNode value) {
     List<String> parts = new ArrayList<>();
     for (YamlNode each :
-        value instanceof YamlNode.Items(String unused, var items) ? items : List.of(value)) {
+        value instanceof YamlNode.Items(String _, var items) ? items : List.of(value)) {
       // The source is used, because options are stored with their references to secrets.
       if (!(each instanceof YamlNode.Text(var unused2, var unused3, String text))) {
         throw new UserError(

@@ -40,7 +40,7 @@ public record HostSettings(
               "NAMES",
               "",
               "Comma-separated hosts for --cluster ssh, which run one node each. A path such as ./nodes names a file with one host per line.",
-              (given, unused) -> hosts(given),
+              (given, _) -> hosts(given),
               ScenarioKey::quotedList)
           .unusedWhen(HostSettings::unusedReason);
 
@@ -50,7 +50,7 @@ public record HostSettings(
               "NAME",
               "",
               "User to log in as. Default: from the SSH configuration.",
-              (given, unused) -> given.nonEmptyText().map(HostSettings::user),
+              (given, _) -> given.nonEmptyText().map(HostSettings::user),
               user -> user.map(ScenarioKey::quoted).orElse(""))
           .unusedWhen(HostSettings::unusedReason);
 
@@ -60,7 +60,7 @@ public record HostSettings(
               "FILE",
               "",
               "SSH configuration file to use instead of ~/.ssh/config.",
-              (given, unused) -> given.nonEmptyText().map(given::file),
+              (given, _) -> given.nonEmptyText().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
           .unusedWhen(HostSettings::unusedReason);
 
@@ -76,7 +76,7 @@ public record HostSettings(
               "ADDRS",
               "",
               "Comma-separated client addresses for --cluster existing, such as 10.0.0.1:2379.",
-              (given, unused) ->
+              (given, _) ->
                   given.commaSeparatedElements().map(HostSettings::endpoint).distinct().toList(),
               all -> ScenarioKey.quotedList(Lists.transform(all, NodeAddresses::text)))
           .unusedWhen(scenario ->
@@ -124,7 +124,7 @@ public record HostSettings(
               .toList();
       checkArgument(!names.isEmpty(), "%s contains no hosts; write one host per line", file);
       return names;
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       throw new IllegalArgumentException(TextFile.notFoundMessage(file));
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage(), e);

@@ -53,7 +53,7 @@ public record LoadSettings(
           "OPS",
           "400",
           "Operations per second, across all clients.",
-          (given, unused) -> rate(given.text()),
+          (given, _) -> rate(given.text()),
           rate -> rate == Math.rint(rate) ? Long.toString((long) (double) rate) : rate.toString());
 
   public static final ScenarioKey<Duration> DURATION =
@@ -69,7 +69,7 @@ public record LoadSettings(
           "NAMES",
           "",
           "Comma-separated operations of the workload, such as txn, that clients do not send. The final reads are not affected.",
-          (given, unused) -> given.commaSeparatedElements().toList(),
+          (given, _) -> given.commaSeparatedElements().toList(),
           ScenarioKey::quotedList);
 
   /** Fits a 32-bit column, and resembles no row id, port, count or Unix time. */
@@ -81,7 +81,7 @@ public record LoadSettings(
           "N",
           Integer.toString(FIRST_UNIQUE),
           "First value of the unique arguments of a system file's operations. Runs that earlier releases stored use 1.",
-          (given, unused) -> parseFirstUnique(given.text()),
+          (given, _) -> parseFirstUnique(given.text()),
           first -> first == FIRST_UNIQUE ? "" : first.toString());
 
   public static final ScenarioKey<Optional<Path>> COMMANDS =
@@ -90,7 +90,7 @@ public record LoadSettings(
           "DIR",
           "",
           "Directory of Antithesis-style test commands to run instead of a workload.",
-          (given, unused) -> given.nonEmptyText().map(given::file),
+          (given, _) -> given.nonEmptyText().map(given::file),
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
   static final List<ScenarioKey<?>> KEYS =
@@ -124,7 +124,7 @@ public record LoadSettings(
     double rate;
     try {
       rate = Double.parseDouble(text);
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       rate = 0;
     }
     if (!(rate > 0 && rate <= 1e6)) {

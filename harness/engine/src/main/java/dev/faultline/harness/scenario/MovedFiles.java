@@ -61,7 +61,7 @@ public final class MovedFiles {
   private static boolean isWorldWritable(Path directory) {
     try {
       return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
-    } catch (IOException | UnsupportedOperationException unused) {
+    } catch (IOException | UnsupportedOperationException _) {
       return true;
     }
   }

@@ -49,7 +49,7 @@ public sealed interface PlanSource {
         return new PlanJson().read(TextFile.read(file), text());
       } catch (PlanException e) {
         throw new UserError("plan", e.messageWithRemedy());
-      } catch (NoSuchFileException unused) {
+      } catch (NoSuchFileException _) {
         throw new UserError("plan", TextFile.notFoundMessage(file));
       } catch (TextFile.UnreadableException e) {
         throw new UserError("plan", String.valueOf(e.getMessage()));

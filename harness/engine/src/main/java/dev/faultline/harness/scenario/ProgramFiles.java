@@ -98,7 +98,7 @@ public final class ProgramFiles {
   private static List<Path> entriesOf(Path directory) {
     try {
       return MoreFiles.listFiles(directory).stream().sorted().toList();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of(); // The program cannot read it either.
     }
   }

@@ -80,7 +80,7 @@ public record Scenario(
           "SEED",
           "",
           "Random seed, in decimal or as 0x and hex digits. It reproduces a simulated run exactly, and the fault plan of any other run. Default: random.",
-          (given, unused) -> given.text().isEmpty() ? Seed.fresh() : Seed.parse(given.text()),
+          (given, _) -> given.text().isEmpty() ? Seed.fresh() : Seed.parse(given.text()),
           seed -> ScenarioKey.quoted(seed.toString()));
 
   public static final ScenarioKey<Duration> START_TIMEOUT =

@@ -69,7 +69,7 @@ public record ScenarioKey<T>(
       String description,
       Reader<T> reader,
       Function<T, String> writer) {
-    this(name, placeholder, defaultText, description, reader, writer, unused -> Optional.empty());
+    this(name, placeholder, defaultText, description, reader, writer, _ -> Optional.empty());
   }
 
   /** Deserializes a key of a stored JSON map. */
@@ -84,7 +84,7 @@ public record ScenarioKey<T>(
         option.argument(),
         option.standard(),
         option.description(),
-        (given, unused) -> option.reader().apply(given.text()),
+        (given, _) -> option.reader().apply(given.text()),
         option.writer());
   }
 
@@ -93,8 +93,7 @@ public record ScenarioKey<T>(
    * a plugin workload parses.
    */
   static ScenarioKey<String> ofPlugin(String name) {
-    return new ScenarioKey<>(
-        name, "", "", "", (given, unused) -> given.text(), ScenarioKey::quoted);
+    return new ScenarioKey<>(name, "", "", "", (given, _) -> given.text(), ScenarioKey::quoted);
   }
 
   /** Creates a key whose value is an optional string. */
@@ -104,7 +103,7 @@ public record ScenarioKey<T>(
         placeholder,
         "",
         description,
-        (given, unused) -> given.nonEmptyText(),
+        (given, _) -> given.nonEmptyText(),
         text -> text.map(ScenarioKey::quoted).orElse(""));
   }
 
@@ -115,7 +114,7 @@ public record ScenarioKey<T>(
         FLAG_PLACEHOLDER,
         "",
         description,
-        (given, unused) ->
+        (given, _) ->
             switch (given.text().toLowerCase(Locale.ROOT)) {
               case "true", "yes", "on" -> true;
               case "false", "no", "off", "" -> false;
@@ -133,7 +132,7 @@ public record ScenarioKey<T>(
         "TIME",
         defaultText,
         description,
-        (given, unused) -> {
+        (given, _) -> {
           Duration time = HumanDuration.parse(given.text());
           if (time.isZero()) {
             throw new IllegalArgumentException("'" + name + "' must be greater than zero");
@@ -155,7 +154,7 @@ public record ScenarioKey<T>(
         placeholder,
         labelOf.apply(defaultValue),
         description,
-        (given, unused) -> parseChoice(given.text(), choices, labelOf),
+        (given, _) -> parseChoice(given.text(), choices, labelOf),
         labelOf);
   }
 

@@ -36,7 +36,7 @@ public record ScenarioSequences(Scenario scenario) {
     }
     try {
       return generate(List.of()).omitted();
-    } catch (PlanException unused) {
+    } catch (PlanException _) {
       return List.of(); // Setting up the run refuses this scenario, and says why.
     }
   }

@@ -27,7 +27,7 @@ public record ScenarioSource(Map<ScenarioKey<?>, String> overrides, @Nullable Pa
     }
     try {
       return GivenOptions.read(file).overlaidWith(options);
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       throw new UserError("--file", TextFile.notFoundMessage(file));
     }
   }

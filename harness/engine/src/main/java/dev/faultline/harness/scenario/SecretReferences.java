@@ -174,7 +174,7 @@ public final class SecretReferences {
 
   /** Masks the values that a setting of a system file refers to. */
   static void declare(YamlNode.Text setting) {
-    var unused = expand(referencesIn(setting));
+    var _ = expand(referencesIn(setting));
   }
 
   private static List<String> referencesIn(YamlNode.Text setting) {

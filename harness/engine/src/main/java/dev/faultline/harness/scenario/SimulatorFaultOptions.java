@@ -65,7 +65,7 @@ public record SimulatorFaultOptions(
               "KIND",
               "",
               "Simulator for an unmodified server: java (in this JVM), linux (ptrace) or image (linux, inside its container image). Default: detected from its program.",
-              (given, unused) ->
+              (given, _) ->
                   given
                       .nonEmptyText()
                       .map(text ->
@@ -79,7 +79,7 @@ public record SimulatorFaultOptions(
               "NAME",
               DiskModel.ALL.label(),
               "File system whose power losses are simulated: ext4, xfs, btrfs or all. ",
-              (given, unused) ->
+              (given, _) ->
                   ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
               model -> model == DiskModel.ALL ? "" : model.label())
           .unusedWhen(SimulatorFaultOptions::unusedReason);
@@ -90,7 +90,7 @@ public record SimulatorFaultOptions(
               "HOW:SITE",
               "",
               "Skip or postpone the syncs at a call site, as in skip:fsync:db, to test whether that is detected.",
-              (given, unused) -> given.nonEmptyText().map(BrokenSync::parse),
+              (given, _) -> given.nonEmptyText().map(BrokenSync::parse),
               sync -> sync.map(each -> ScenarioKey.quoted(each.toString())).orElse(""))
           .unusedWhen(SimulatorFaultOptions::unusedReason);
 
@@ -127,8 +127,7 @@ public record SimulatorFaultOptions(
             helpPlaceholder,
             "",
             description,
-            (given, unused) ->
-                given.commaSeparatedElements().map(elementParser).distinct().toList(),
+            (given, _) -> given.commaSeparatedElements().map(elementParser).distinct().toList(),
             all -> all.isEmpty() ? "" : all.stream().map(elementFormatter).toList().toString())
         .unusedWhen(SimulatorFaultOptions::unusedReason);
   }

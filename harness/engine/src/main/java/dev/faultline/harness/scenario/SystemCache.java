@@ -62,7 +62,7 @@ public final class SystemCache {
    * Callers must not close its class loader, whose jars are released when it becomes unreachable.
    */
   public synchronized Instance instance(Settings settings, Supplier<Instance> load) {
-    Instance instance = instances.computeIfAbsent(settings, unused -> load.get());
+    Instance instance = instances.computeIfAbsent(settings, _ -> load.get());
     if (instances.size() > MAX_INSTANCES) {
       instances.pollFirstEntry();
     }

@@ -25,8 +25,8 @@ public sealed interface SystemChoice {
   /** Returns the file that defines the system; empty if a Java class defines it. */
   default Optional<Path> file() {
     return switch (this) {
-      case Registered unused -> Optional.empty();
-      case JavaClass unused -> Optional.empty();
+      case Registered _ -> Optional.empty();
+      case JavaClass _ -> Optional.empty();
       case BuiltIn builtIn -> Optional.of(builtIn.path());
       case UserFile file -> Optional.of(file.path());
     };

@@ -109,7 +109,7 @@ final class SystemSecrets {
   private void addVariable(String name, String value) {
     if (NAMING_SETTING.matcher(name + "=" + value).find()
         && !value.contains("=")
-        && Credentials.replaceEmbedded(name, value, (unused, secret) -> "").equals(value)) {
+        && Credentials.replaceEmbedded(name, value, (_, secret) -> "").equals(value)) {
       credentials.mask().exempt(value);
     }
     credentials.addVariable(name, value);

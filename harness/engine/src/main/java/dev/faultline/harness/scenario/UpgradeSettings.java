@@ -22,7 +22,7 @@ public record UpgradeSettings(Optional<String> target, Rollback rollback) {
               "WHEN",
               Rollback.NONE.label(),
               "When upgraded nodes return to the original version: none, mixed (before all are upgraded) or full (afterwards, which the system may refuse).",
-              (given, unused) ->
+              (given, _) ->
                   ScenarioKey.parseChoice(given.text(), Rollback.values(), Rollback::label),
               rollback -> rollback == Rollback.NONE ? "" : rollback.label())
           .unusedWhen(scenario ->

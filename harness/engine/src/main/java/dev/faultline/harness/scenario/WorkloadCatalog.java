@@ -238,7 +238,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   public Optional<Workload> createIfOptionsFit(Scenario scenario) {
     try {
       return Optional.of(instantiate(named(scenario.workload()), scenario));
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -246,7 +246,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   /** By their contract, workloads throw IllegalArgumentException if the settings do not fit. */
   private static Workload instantiate(WorkloadFactory factory, Scenario scenario) {
     Workload workload = factory.constructor().apply(declaredOptionValues(factory, scenario));
-    var unused = workload.mainPhase(scenario.clientNodes(), scenario.load().concurrency());
+    var _ = workload.mainPhase(scenario.clientNodes(), scenario.load().concurrency());
     return workload;
   }
 

@@ -61,7 +61,7 @@ public final class Workloads {
   static {
     ALL.stream()
         .flatMap(workload -> workload.options().stream())
-        .forEach(option -> OPTIONS.computeIfAbsent(option.name(), unused -> key(option, ALL)));
+        .forEach(option -> OPTIONS.computeIfAbsent(option.name(), _ -> key(option, ALL)));
   }
 
   private Workloads() {}

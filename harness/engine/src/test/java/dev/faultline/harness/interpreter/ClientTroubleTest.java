@@ -84,7 +84,7 @@ class ClientTroubleTest extends ScriptedRun {
 
   @Test
   void theDeadlineOfAWriteIsInfoAndOfAReadFail() {
-    ScriptedClients clients = clients((client, unused) -> client.answer(Long.MAX_VALUE, null));
+    ScriptedClients clients = clients((client, _) -> client.answer(Long.MAX_VALUE, null));
     Generator both =
         Generators.phases(Generators.of(new Read("x")), Generators.of(new Write("x", 1)));
     run(interpreter(1, clients), Generators.sequence(both, READS.limit(1)));
@@ -146,7 +146,7 @@ class ClientTroubleTest extends ScriptedRun {
   @Test
   void aThreadWhoseOperationWasTurnedAwayRests() {
     ScriptedClients clients =
-        clients((client, unused) ->
+        clients((client, _) ->
             client.answer(
                 MILLI,
                 new Outcome.Fail(new OperationError("not-connected", "no connection", true))));
@@ -163,7 +163,7 @@ class ClientTroubleTest extends ScriptedRun {
   @Test
   void aRefusedComparisonIsAnAnswerAndNoReasonToRest() {
     ScriptedClients clients =
-        clients((client, unused) ->
+        clients((client, _) ->
             client.answer(
                 MILLI,
                 new Outcome.Fail(
@@ -187,7 +187,7 @@ class ClientTroubleTest extends ScriptedRun {
   @Test
   void aClientThatThrowsIsDefective() {
     ScriptedClients clients =
-        clients((client, unused) ->
+        clients((client, _) ->
             switch (client.number) {
               case 0 -> throw new IllegalArgumentException("oops");
               case 1 -> CompletableFuture.failedFuture(new IllegalStateException("later"));
@@ -205,8 +205,7 @@ class ClientTroubleTest extends ScriptedRun {
 
   @Test
   void aFailureWithoutProofIsTakenForInfoUnlessItIsARead() {
-    ScriptedClients clients =
-        clients((client, unused) -> client.answer(MILLI, new Outcome.Fail(LOST)));
+    ScriptedClients clients = clients((client, _) -> client.answer(MILLI, new Outcome.Fail(LOST)));
 
     run(interpreter(1, clients), Generators.phases(WRITES.limit(1), READS.limit(1)));
     assertThat(completions())

@@ -75,7 +75,7 @@ class InterpreterTest extends ScriptedRun {
   void resultsAndMetaAreRecorded() {
     Json.Obj meta = new Json.Obj(Map.of("revision", Json.of(7)));
     ScriptedClients clients =
-        clients((client, unused) -> client.answer(MILLI, new Outcome.Ok(Json.of(5), meta)));
+        clients((client, _) -> client.answer(MILLI, new Outcome.Ok(Json.of(5), meta)));
     run(interpreter(1, clients), READS.limit(1));
     assertThat(history.getFirst().value()).isEqualTo(Json.NULL);
     assertThat(completions().getFirst().value()).isEqualTo(Json.of(5));
@@ -152,7 +152,7 @@ class InterpreterTest extends ScriptedRun {
     Generator defective =
         Generators.sequence(
             READS.limit(2),
-            Generators.draw(unused -> {
+            Generators.draw(_ -> {
               throw new IllegalStateException("defective generator");
             }));
     CompletableFuture<Interpreter.Result> result =
@@ -197,7 +197,7 @@ class InterpreterTest extends ScriptedRun {
 
   @Test
   void closeEndsARunAndOpensNothingAnyMore() {
-    ScriptedClients clients = clients((client, unused) -> client.answer(Long.MAX_VALUE, null));
+    ScriptedClients clients = clients((client, _) -> client.answer(Long.MAX_VALUE, null));
     clients.openLatencyNanos = 100 * MILLI;
     Interpreter interpreter = interpreter(2, clients);
     CompletableFuture<Interpreter.Result> unsent = interpreter.run(WRITES).toCompletableFuture();
@@ -216,7 +216,7 @@ class InterpreterTest extends ScriptedRun {
 
   @Test
   void closeLetsOperationsUnderWayRunIntoTheirDeadline() {
-    ScriptedClients clients = clients((client, unused) -> client.answer(Long.MAX_VALUE, null));
+    ScriptedClients clients = clients((client, _) -> client.answer(Long.MAX_VALUE, null));
     Interpreter interpreter = interpreter(2, clients);
     CompletableFuture<Interpreter.Result> run = interpreter.run(WRITES).toCompletableFuture();
     scheduler.runFor(Duration.ofMillis(50));

@@ -55,7 +55,7 @@ class RecordedRunTest {
         clients) {
       ClientSource source = new ClientSource(clients, Duration.ofSeconds(30));
       Interpreter interpreter =
-          new Interpreter(settings, loop, unused -> source, recorder, new SplittableRandom(1));
+          new Interpreter(settings, loop, _ -> source, recorder, new SplittableRandom(1));
       Interpreter.Result first =
           interpreter.run(main).toCompletableFuture().get(60, TimeUnit.SECONDS);
       interpreter.renewClients();

@@ -26,7 +26,7 @@ import java.util.function.IntFunction;
 abstract class ScriptedRun {
 
   static final long MILLI = 1_000_000;
-  static final Generator READS = Generators.draw(unused -> new Read("x"));
+  static final Generator READS = Generators.draw(_ -> new Read("x"));
   static final Generator WRITES =
       Generators.draw(context -> new Write("x", context.random().nextInt(1_000)));
   static final OperationError LOST = new OperationError("lost", "", false);
@@ -50,7 +50,7 @@ abstract class ScriptedRun {
 
   static IntFunction<ClientSource> from(ScriptedClients clients) {
     ClientSource source = new ClientSource(clients, Duration.ofSeconds(2));
-    return unused -> source;
+    return _ -> source;
   }
 
   long ended(EventType type) {

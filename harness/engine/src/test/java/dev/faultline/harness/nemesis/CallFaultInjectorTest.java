@@ -91,7 +91,7 @@ class CallFaultInjectorTest extends PlansOnACluster {
     loop.after(
         Duration.ofSeconds(2).toNanos(),
         () -> {
-          var unused = runner.healAll();
+          var _ = runner.healAll();
         });
 
     assertThat(result(runner).getFirst().effect()).isEqualTo(Effect.EFFECTIVE);

@@ -125,7 +125,7 @@ class ClusterFaultsTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {ManagedCluster.class},
-            (unused, method, arguments) ->
+            (_, method, arguments) ->
                 switch (method.getName()) {
                   case "faultTarget" ->
                       CompletableFuture.completedFuture(faulted("" + arguments[0]));
@@ -329,7 +329,7 @@ class ClusterFaultsTest {
 
     fault.failing.add("mend");
     PlanRunner runner = runner(fault, step("f1", 1, 3, fault, "n2"));
-    var unused = runner.begin();
+    var _ = runner.begin();
     loop.runFor(Duration.ofMinutes(1));
     CompletableFuture<List<String>> healed = runner.healAll().toCompletableFuture();
     loop.runFor(Duration.ofMinutes(1));
@@ -347,7 +347,7 @@ class ClusterFaultsTest {
             fault,
             step("f1", 1, 3, fault, "n2"),
             step("f2", 2, 60, new Fault(StandardFault.KILL, Target.ONE, List.of("n2"))));
-    var unused = runner.begin();
+    var _ = runner.begin();
     loop.runFor(Duration.ofSeconds(20));
     assertThat(troubles).isEmpty();
     fault.failing.clear();
@@ -367,7 +367,7 @@ class ClusterFaultsTest {
             fault,
             step("f1", 1, 10, fault, "n2"),
             step("f2", 3, 2, new Fault(StandardFault.KILL, Target.ALL, List.of())));
-    var unused = runner.begin();
+    var _ = runner.begin();
     loop.runFor(Duration.ofSeconds(8));
     assertThat(cluster.conditionNow("n1")).isEqualTo(NodeCondition.RUNNING);
     assertThat(cluster.conditionNow("n2")).isEqualTo(NodeCondition.DOWN);

@@ -27,7 +27,7 @@ class CrashChecksTest extends PlansOnACluster {
                     FailpointText.parse("crash after fsync for 10ms optional then " + checks[i])
                         .toStep("p" + i, Roles.single(cluster.nodes())))
                 .toArray(FaultStep[]::new));
-    var unused = runner.begin();
+    var _ = runner.begin();
     serve(runner, /* reads= */ true);
     return runner;
   }

@@ -225,7 +225,7 @@ class EffectVerifierTest {
     cluster.pretending.add("shape");
     Link link = new Link("n2", "n1");
     cluster.links = Map.of(link, LinkState.slow(Duration.ofMillis(900), Duration.ZERO));
-    var unused = effects(begin(at("s", 1, 5, slow(2000))));
+    var _ = effects(begin(at("s", 1, 5, slow(2000))));
     assertThat(cluster.mostOpenProbes).isEqualTo(1);
   }
 

@@ -55,7 +55,7 @@ class FailpointInjectorTest extends PlansOnACluster {
   @Test
   void aNodeStaysDownUntilAnOverlappingKillHasEnded() {
     makeTheCallAfterThreeSeconds();
-    var unused = runner(step("error before fsync for 2s"), at("k", 4, 5, kill("n2"))).begin();
+    var _ = runner(step("error before fsync for 2s"), at("k", 4, 5, kill("n2"))).begin();
 
     loop.runFor(Duration.ofSeconds(8));
     assertThat(cluster.conditionNow("n2")).isEqualTo(NodeCondition.DOWN);
@@ -67,7 +67,7 @@ class FailpointInjectorTest extends PlansOnACluster {
   void healingRestartsACrashedNodeEarly() {
     makeTheCallAfterThreeSeconds();
     PlanRunner runner = runner(step("crash after fsync for 60s"));
-    var unused = runner.begin();
+    var _ = runner.begin();
     loop.runFor(Duration.ofSeconds(4));
 
     var troubles = runner.healAll().toCompletableFuture();
@@ -89,7 +89,7 @@ class FailpointInjectorTest extends PlansOnACluster {
     var finished = runner.begin().toCompletableFuture();
     loop.runFor(Duration.ofSeconds(4));
 
-    var unused = runner.healAll();
+    var _ = runner.healAll();
     loop.runFor(Duration.ofSeconds(4));
 
     assertThat(finished).isCompleted();
@@ -103,7 +103,7 @@ class FailpointInjectorTest extends PlansOnACluster {
     var finished = runner.begin().toCompletableFuture();
     loop.runFor(Duration.ofSeconds(4));
 
-    var unused = runner.healAll();
+    var _ = runner.healAll();
     loop.runFor(Duration.ofSeconds(4));
 
     assertThat(finished).isCompleted();

@@ -114,7 +114,7 @@ final class FakeCluster implements Cluster {
 
   @Override
   public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
-    return armed.computeIfAbsent(id, unused -> new CompletableFuture<>());
+    return armed.computeIfAbsent(id, _ -> new CompletableFuture<>());
   }
 
   @Override
@@ -193,7 +193,7 @@ final class FakeCluster implements Cluster {
   @Override
   public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
     return act("corrupt", node, conditionNow(node))
-        .thenApply(unused ->
+        .thenApply(_ ->
             Optional.of(Damage.ofFlippedBits("log", List.of(7L)))
                 .filter(damage -> !pretending.contains("corrupt")));
   }

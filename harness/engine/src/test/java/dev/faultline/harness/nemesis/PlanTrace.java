@@ -57,7 +57,7 @@ final class PlanTrace implements FaultLog {
             .plan();
     plan.steps().forEach(step -> tell("planned " + step));
     PlanRunner runner = new PlanRunner(loop, cluster, plan, this);
-    var unused = runner.begin();
+    var _ = runner.begin();
     loop.runFor(Duration.ofSeconds(100));
     var unused2 = runner.healAll();
     loop.runFor(Duration.ofSeconds(100));

@@ -53,7 +53,7 @@ class ProtocolWatcherTest extends PlansOnACluster {
     CompletableFuture<Boolean> delivered =
         Objects.requireNonNull(cluster.interceptor)
             .apply(link)
-            .thenApply(unused -> !cluster.links.containsKey(link));
+            .thenApply(_ -> !cluster.links.containsKey(link));
     loop.runFor(Duration.ofMillis(100));
     return delivered.resultNow();
   }
@@ -115,7 +115,7 @@ class ProtocolWatcherTest extends PlansOnACluster {
   @Test
   void anotherNodeIsNeitherFaultedNorThatOfTheEvent() {
     PlanRunner runner = start(ProtocolEvent.CAMPAIGNING, "@other");
-    var unused = isDelivered("n3", "n2");
+    var _ = isDelivered("n3", "n2");
     assertThat(runner.activeTargets()).hasSize(1).doesNotContain("n1", "n3");
   }
 

@@ -73,7 +73,7 @@ class CombinationsIT {
     Commands commands =
         COMMANDS.computeIfAbsent(
             cell.row() + " " + cell.cluster(),
-            unused -> new Commands(cell.row(), cell.cluster(), fixtures));
+            _ -> new Commands(cell.row(), cell.cluster(), fixtures));
     for (Setup setup : Setup.values()) {
       try {
         check(cell, commands, setup);

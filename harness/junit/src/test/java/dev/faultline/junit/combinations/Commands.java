@@ -129,9 +129,9 @@ final class Commands {
       int status =
           switch (failure) {
             case null -> 0;
-            case AssertionError unused when text.contains("INVALID") -> 1;
-            case AssertionError unused when text.contains("UNKNOWN") -> 2;
-            case IllegalArgumentException unused -> 254;
+            case AssertionError _ when text.contains("INVALID") -> 1;
+            case AssertionError _ when text.contains("UNKNOWN") -> 2;
+            case IllegalArgumentException _ -> 254;
             default -> throw new AssertionError(failure);
           };
       return new Result(status, "", text, directory);

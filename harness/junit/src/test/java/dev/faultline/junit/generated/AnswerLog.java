@@ -40,7 +40,7 @@ final class AnswerLog {
   /** Notes the success of a request that was sent at the time {@code sent}. */
   void succeeded(Store.Request request, long sent, List<Long> values, boolean isList) {
     Map<Long, Acknowledged> writes =
-        writesByKey.computeIfAbsent(request.key(), unused -> new LinkedHashMap<>());
+        writesByKey.computeIfAbsent(request.key(), _ -> new LinkedHashMap<>());
     if (request.verb() != Store.Verb.READ) {
       writes.put(request.value(), new Acknowledged(sent, now()));
     } else if (areValuesUnique

@@ -147,7 +147,7 @@ record Behavior(
   static Behavior of(long seed, boolean isUpgrade) {
     RandomGenerator random = new SplittableRandom(seed);
     Set<Oddity> oddities = EnumSet.allOf(Oddity.class);
-    oddities.removeIf(unused -> random.nextInt(4) > 0);
+    oddities.removeIf(_ -> random.nextInt(4) > 0);
     if (oddities.contains(Oddity.LOAD_SHEDDING) || oddities.contains(Oddity.FOLLOWERS_REFUSE)) {
       oddities.remove(Oddity.SELLS_OUT); // Together they leave too few successes to test anything.
     }

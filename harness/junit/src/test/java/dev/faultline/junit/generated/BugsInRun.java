@@ -44,6 +44,6 @@ final class BugsInRun {
 
   /** Returns the bug that has crashed the node or given a provably wrong answer, if any. */
   Optional<Bug> met() {
-    return active.filter(unused -> !truth.failure().isEmpty());
+    return active.filter(_ -> !truth.failure().isEmpty());
   }
 }

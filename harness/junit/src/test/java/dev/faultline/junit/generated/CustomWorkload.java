@@ -98,7 +98,7 @@ public final class CustomWorkload implements Workload, WorkloadProvider {
   @Override
   public List<WorkloadFactory> workloads() {
     return Stream.of(this, new CustomWorkload(FEW_VALUES, RegisterWorkload.Values.SMALL))
-        .map(each -> new WorkloadFactory(each.name, "registers", List.of(), unused -> each))
+        .map(each -> new WorkloadFactory(each.name, "registers", List.of(), _ -> each))
         .toList();
   }
 }

@@ -49,7 +49,7 @@ record StoreClients(
         new StoreClient(
             Objects.requireNonNull(connections.get(node)),
             timeout,
-            poolsByNode.computeIfAbsent(node, unused -> new ArrayDeque<>())));
+            poolsByNode.computeIfAbsent(node, _ -> new ArrayDeque<>())));
   }
 
   @Override
@@ -191,7 +191,7 @@ record StoreClients(
               Store.ORDERS,
               Long.parseLong(order.arguments().getOrDefault("id", "")),
               0);
-      case NamedOperation.RuleQuery unused -> new Request(Verb.READ, Store.ORDERS, 0, 0);
+      case NamedOperation.RuleQuery _ -> new Request(Verb.READ, Store.ORDERS, 0, 0);
       case Operation.Other custom -> request(((CustomWorkload.Custom) custom).inner());
     };
   }

@@ -34,7 +34,7 @@ final class StoreServer {
     store.willBeRolledBack = Behavior.isRolledBack(seed);
     for (String line : Files.exists(log) ? Files.readAllLines(log) : List.<String>of()) {
       String[] parts = line.split(" ", 2);
-      store.data.computeIfAbsent(parts[0], unused -> new ArrayList<>()).add(Long.valueOf(parts[1]));
+      store.data.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(Long.valueOf(parts[1]));
     }
   }
 

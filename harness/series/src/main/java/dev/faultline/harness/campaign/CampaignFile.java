@@ -190,13 +190,13 @@ public record CampaignFile(
       List<YamlNode> matrix =
           switch (source.value(MATRIX).orElse(null)) {
             case null -> List.of(new YamlNode.Mapping(file + ":1:1", Map.of()));
-            case YamlNode.Items(String unused, List<YamlNode> entries) -> entries;
+            case YamlNode.Items(String _, List<YamlNode> entries) -> entries;
             case YamlNode one -> List.of(one);
           };
       boolean hasPlugins =
           Stream.concat(Stream.of(node), matrix.stream())
               .anyMatch(part ->
-                  part instanceof YamlNode.Mapping(String unused, var partEntries)
+                  part instanceof YamlNode.Mapping(String _, var partEntries)
                       && partEntries.containsKey(ClusterSettings.PLUGIN.word()));
       GivenOptions common = GivenOptions.NONE;
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
@@ -346,8 +346,7 @@ public record CampaignFile(
     }
 
     private static List<Optional<Seed>> parseSeeds(YamlNode value) {
-      if (value instanceof YamlNode.Items(String unused, List<YamlNode> items)
-          && !items.isEmpty()) {
+      if (value instanceof YamlNode.Items(String _, List<YamlNode> items) && !items.isEmpty()) {
         return items.stream()
             .map(item ->
                 item instanceof YamlNode.Text one ? one : new YamlNode.Text(item.location(), ""))

@@ -164,7 +164,7 @@ public final class CampaignPlan {
   /** Inspects the images of compose files, now that every part is known to be valid. */
   private void inspectImages() {
     awaitingImageInspection.replaceAll(
-        (unused, scenario) -> RunSetup.withPossibleFaults(RunSetup.withFinalNodes(scenario)));
+        (_, scenario) -> RunSetup.withPossibleFaults(RunSetup.withFinalNodes(scenario)));
     cells.replaceAll(cell -> {
       Scenario inspected = awaitingImageInspection.get(cell.configuration());
       return inspected == null
@@ -317,7 +317,7 @@ public final class CampaignPlan {
       boolean isOptionalSimulation =
           entry.optional()
               && scenario.cluster().kind() == ClusterKind.SIMULATED
-              && !RunSetup.hasSimulator(scenario, unused -> true);
+              && !RunSetup.hasSimulator(scenario, _ -> true);
       if (isOptionalSimulation
           || (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty())) {
         recordSkipped(configuration, e.problem(), e);
@@ -367,7 +367,7 @@ public final class CampaignPlan {
                 system.ability(ProgramCounterpart.class).map(ProgramCounterpart::counterpartName))
         .filter(name ->
             RunSetup.hasSimulator(
-                Scenario.resolve(options.with(ClusterSettings.SYSTEM, name)), unused -> true));
+                Scenario.resolve(options.with(ClusterSettings.SYSTEM, name)), _ -> true));
   }
 
   private void recordSkipped(String configuration, String reason, UserError errorIfAllSkipped) {
@@ -470,7 +470,7 @@ public final class CampaignPlan {
     // The text of a YAML list has commas between its elements, but arguments need blanks.
     options.computeIfPresent(
         ClusterSettings.ARGUMENTS.word(),
-        (unused, text) -> String.join(" ", scenario.storedArguments()));
+        (_, text) -> String.join(" ", scenario.storedArguments()));
     if (scenario.faults().kinds().isEmpty()) {
       options.put(FaultSettings.FAULTS.word(), "none");
     }

@@ -290,11 +290,11 @@ public final class CampaignRunner {
         return Optional.empty();
       }
       if (cell.hunts()) {
-        return Optional.of(hunts.execute(cell)).filter(unused -> !series.isInterrupted());
+        return Optional.of(hunts.execute(cell)).filter(_ -> !series.isInterrupted());
       }
       if (AnswerCells.comparesAnswers(cell)) {
         return Optional.of(AnswerCells.execute(cell, campaign.accepted(), directory, interruptions))
-            .filter(unused -> !series.isInterrupted());
+            .filter(_ -> !series.isInterrupted());
       }
       RunReport report = series.execute(new Run(setup.request(), runListener), workers);
       return report.exitCode() == ExitCode.INTERRUPTED

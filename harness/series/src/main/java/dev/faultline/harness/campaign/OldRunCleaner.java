@@ -53,7 +53,7 @@ public record OldRunCleaner(CampaignComparison comparison, List<StoredCampaign> 
       boolean tooOld = i <= earlier.size() - retainedCampaigns;
       Optional<Closeable> lock = earlier.get(i).directory().tryLock();
       if (lock.isPresent()) { // Otherwise the campaign is still running.
-        try (Closeable unused = lock.get()) {
+        try (var _ = lock.get()) {
           for (Path run : runs(earlier.get(i))) {
             if ((tooOld || bytes > maxBytes)
                 && needed.stream().noneMatch(each -> each.startsWith(run))) {

@@ -42,7 +42,7 @@ public final class Resumption {
       notes.accept(
           "an earlier release began this campaign, and did not record which build it tests");
     }
-    return last.filter(unused -> difference.isEmpty());
+    return last.filter(_ -> difference.isEmpty());
   }
 
   private static Optional<String> describeDifference(

@@ -39,7 +39,7 @@ public record AnswerStep(
   /** Returns why the answers are not compared although all systems have etcd's API, if so. */
   public static Optional<String> skipReason(ComparisonPlan plan) {
     return unsupportedReason(plan)
-        .filter(unused ->
+        .filter(_ ->
             plan.scenarios().stream()
                 .allMatch(each -> RunSetup.querySystem(each, AnswerComparator::hasEtcdApi)));
   }

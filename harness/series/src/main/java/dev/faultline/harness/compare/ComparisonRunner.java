@@ -215,7 +215,7 @@ public final class ComparisonRunner {
                     : Property.notShown("warm-up", Cause.UNAVAILABLE, detail));
         exitCodes.add(report.exitCode());
       }
-    } catch (EnvironmentException unused) {
+    } catch (EnvironmentException _) {
       // The first round hits the same error and reports it.
     }
   }

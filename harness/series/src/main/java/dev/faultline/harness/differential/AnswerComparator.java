@@ -146,7 +146,7 @@ public final class AnswerComparator {
         reference.prefersBatches() || others.keySet().stream().anyMatch(Server::prefersBatches);
     if (!prefersBatches) {
       // Starts all clusters at once.
-      var unused = execute(others.keySet(), List.of(List.of()), WatchTimeouts.SHORT);
+      var _ = execute(others.keySet(), List.of(List.of()), WatchTimeouts.SHORT);
     }
     List<List<Step>> fixed =
         Stream.concat(Sequences.OPTIONS.stream(), Sequences.KUBERNETES.stream()).toList();
@@ -175,7 +175,7 @@ public final class AnswerComparator {
           batches++ < MAX_REPETITIONS
               ? Sequences.OPTIONS.stream().map(Sequences::withoutWaits)
               : Stream.empty();
-      var unused =
+      var _ =
           compare(
               Stream.concat(
                       Stream.generate(() -> Sequences.random(random))

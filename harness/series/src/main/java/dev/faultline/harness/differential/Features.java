@@ -134,7 +134,7 @@ final class Features {
           }
           for (Object value : new LinkedHashSet<>(Messages.elements(values))) {
             switch (value) {
-              case Message unused
+              case Message _
                   when field.getName().equals("cancel_request")
                       || field.getName().equals("progress_request") ->
                   features.add(option);
@@ -177,7 +177,7 @@ final class Features {
       Message message, FieldDescriptor field, Object value) {
     String text = value instanceof ByteString bytes ? bytes.toStringUtf8() : "";
     if (value instanceof Long number && field.getName().equals("TTL")) {
-      return Optional.of("short").filter(unused -> number <= 2);
+      return Optional.of("short").filter(_ -> number <= 2);
     }
     if (value instanceof Long number && (number < 0 || number >= LARGE_NUMBER)) {
       return Optional.of(number < 0 ? "negative" : "large");
@@ -192,6 +192,6 @@ final class Features {
         && text.compareTo(Messages.string(message, "key")) <= 0) {
       return Optional.of("reversed");
     }
-    return Optional.of("large").filter(unused -> Normalizer.LARGE_VALUE.matcher(text).matches());
+    return Optional.of("large").filter(_ -> Normalizer.LARGE_VALUE.matcher(text).matches());
   }
 }

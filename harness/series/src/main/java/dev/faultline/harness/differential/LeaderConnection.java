@@ -97,8 +97,8 @@ final class LeaderConnection {
     return watch.until(
         () ->
             findLeader()
-                .thenCompose(unused -> open())
-                .thenCompose(unused ->
+                .thenCompose(_ -> open())
+                .thenCompose(_ ->
                     send(READ, probeTimeout)
                         .handle((unused2, failure) ->
                             failure == null || !Normalizer.isTransient(CallFailure.of(failure)))),
@@ -140,11 +140,11 @@ final class LeaderConnection {
   /** Kills the leader, which stays down until {@link #startKilledNodes}. */
   CompletionStage<?> changeLeader() {
     liveNodes.remove(leader);
-    return onEach(List.of(leader), cluster::kill).thenCompose(unused -> connect());
+    return onEach(List.of(leader), cluster::kill).thenCompose(_ -> connect());
   }
 
   CompletionStage<?> restart() {
-    return killAll().thenCompose(unused -> startKilledNodes());
+    return killAll().thenCompose(_ -> startKilledNodes());
   }
 
   CompletionStage<?> killAll() {
@@ -160,13 +160,13 @@ final class LeaderConnection {
     return killed.isEmpty()
         ? completedFuture(killed)
         : onEach(killed, cluster::start)
-            .thenCompose(unused -> running.start().awaitReady(cluster, watch))
-            .thenCompose(unused -> connect());
+            .thenCompose(_ -> running.start().awaitReady(cluster, watch))
+            .thenCompose(_ -> connect());
   }
 
   void close() {
     if (transport != null) {
-      var unused = transport.close();
+      var _ = transport.close();
     }
   }
 

@@ -157,7 +157,7 @@ final class Normalizer {
         response,
         (field, value) ->
             switch (value) {
-              case Long unused when SERVER_SPECIFIC_FIELDS.contains(field.getName()) -> 0L;
+              case Long _ when SERVER_SPECIFIC_FIELDS.contains(field.getName()) -> 0L;
               case Long revision when EtcdSchema.isRevision(field) && revision > 0 ->
                   revision > revisionOffset ? revision - revisionOffset : FOREIGN;
               case Long lease when EtcdSchema.isLease(field) && lease != 0 ->

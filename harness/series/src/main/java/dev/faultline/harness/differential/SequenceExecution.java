@@ -93,14 +93,14 @@ final class SequenceExecution {
     CompletionStage<?> done = findInitialRevision();
     for (Step step : steps) {
       done =
-          done.thenCompose(unused ->
-              hasLostAnswer() ? completedFuture(true) : execute(step).thenApply(answers::add));
+          done.thenCompose(
+              _ -> hasLostAnswer() ? completedFuture(true) : execute(step).thenApply(answers::add));
     }
-    return done.thenCompose(unused -> drainWatches())
+    return done.thenCompose(_ -> drainWatches())
         .thenRun(this::closeWatches)
-        .thenCompose(unused -> revokeLeases())
-        .thenCompose(unused -> connection.startKilledNodes())
-        .thenApply(unused ->
+        .thenCompose(_ -> revokeLeases())
+        .thenCompose(_ -> connection.startKilledNodes())
+        .thenApply(_ ->
             new Transcript(
                 List.copyOf(answers), List.copyOf(watchCounts), isDisturbed || hasLateWatch));
   }
@@ -109,11 +109,11 @@ final class SequenceExecution {
   private CompletionStage<?> revokeLeases() {
     return CompletableFuture.allOf(
         grantedLeases.stream()
-            .filter(unused -> !hasLostAnswer())
+            .filter(_ -> !hasLostAnswer())
             .map(id ->
                 connection
                     .send(EtcdCall.LEASE_REVOKE.request("ID:" + id), answerTimeout)
-                    .handle((unused, failure) ->
+                    .handle((_, failure) ->
                         failure != null && Normalizer.isTransient(CallFailure.of(failure)))
                     .thenAccept(isLost -> hasLostRevocation |= isLost)
                     .toCompletableFuture())
@@ -160,7 +160,7 @@ final class SequenceExecution {
 
   private CompletionStage<Answer> execute(Step step) {
     CompletionStage<?> ready = step.racesWithEvents() ? drainWatches() : completedFuture(step);
-    return ready.thenCompose(unused ->
+    return ready.thenCompose(_ ->
         switch (step) {
           case Step.Request(Message request) ->
               step.is(EtcdCall.WATCH)
@@ -217,7 +217,7 @@ final class SequenceExecution {
         long seconds = Math.clamp(lastGrantedSeconds, 0, 30);
         yield awaitRevisionAfter(
                 writtenRevision, loop.nowNanos() + EXPIRY_TIMEOUT.plusSeconds(seconds).toNanos())
-            .thenApply(unused -> checkExpiry());
+            .thenApply(_ -> checkExpiry());
       }
       case CHANGE_LEADER -> withoutAnswer(connection.changeLeader());
       case RESTART -> withoutAnswer(connection.restart());
@@ -225,7 +225,7 @@ final class SequenceExecution {
   }
 
   private static CompletionStage<Answer> withoutAnswer(CompletionStage<?> action) {
-    return action.thenApply(unused -> Answer.NONE);
+    return action.thenApply(_ -> Answer.NONE);
   }
 
   /** Other steps compare a single renewal, so its error or response is not reported here. */
@@ -236,7 +236,7 @@ final class SequenceExecution {
                 ? completedFuture(single.isLost() ? single : Answer.NONE)
                 : connection
                     .sendTwice(normalizer.toServer(RENEW), answerTimeout)
-                    .handle((unused, failure) ->
+                    .handle((_, failure) ->
                         failure == null
                             ? Answer.NONE
                             : Answer.of(Answer.Status.NO_SECOND_RESPONSE)));
@@ -262,8 +262,8 @@ final class SequenceExecution {
     return revision > before || loop.nowNanos() >= deadlineNanos
         ? completedFuture(revision)
         : await(() -> false, EXPIRY_POLL_INTERVAL)
-            .thenCompose(unused -> call(READ))
-            .thenCompose(unused -> awaitRevisionAfter(before, deadlineNanos));
+            .thenCompose(_ -> call(READ))
+            .thenCompose(_ -> awaitRevisionAfter(before, deadlineNanos));
   }
 
   private CompletionStage<?> watch(Message request) {
@@ -325,12 +325,12 @@ final class SequenceExecution {
     return await(
             () -> watches.count() + missingResponses >= expected || watches.hasEnded(),
             timeouts.expected())
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             await(
                 watches::hasEnded, Duration.ofNanos(Math.max(0, caughtUpNanos - loop.nowNanos()))))
-        .thenCompose(unused -> call(READ)) // If the server has stalled, this waits for it.
+        .thenCompose(_ -> call(READ)) // If the server has stalled, this waits for it.
         .thenCompose(
-            unused -> awaitSilence(loop.nowNanos() + timeouts.quiet().multipliedBy(50).toNanos()))
+            _ -> awaitSilence(loop.nowNanos() + timeouts.quiet().multipliedBy(50).toNanos()))
         .thenRun(() -> {
           missingResponses = Math.max(0, expected - watches.count());
           watchCounts.add(watches.count());

@@ -68,7 +68,7 @@ final class Sequences {
     }
     List<Step> rest = new ArrayList<>(steps);
     rest.remove(index);
-    return rest;
+    return Collections.unmodifiableList(rest);
   }
 
   private static List<Step> split(Step step) {
@@ -85,7 +85,7 @@ final class Sequences {
       parts.add(
           Step.parse(line.replace(Normalizer.COUNTER, parts.size() + "-" + Normalizer.COUNTER)));
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   static List<Step> random(RandomGenerator random) {

@@ -161,13 +161,13 @@ final class Server implements Closeable {
         CompletionStage<?> done = connect(running);
         for (List<Step> steps : sequences) {
           done =
-              done.thenCompose(unused ->
+              done.thenCompose(_ ->
                   needsReconnect
                       ? completedFuture(false)
                       : execute(steps, expected.get(transcripts.size()), timeouts)
                           .thenApply(transcripts::add));
         }
-        return done.thenApply(unused -> transcripts)
+        return done.thenApply(_ -> transcripts)
             .exceptionallyCompose(failure ->
                 CompletableFuture.failedFuture(
                     Defects.isProgrammingError(StageFailure.cause(failure))
@@ -221,10 +221,10 @@ final class Server implements Closeable {
     Stream.of(Step.Action.values()).filter(opened::supports).forEach(supportedActions::add);
     return TimedCall.withTimeout(
             running.loop(), MIN_TIMEOUT, "the version", running.cluster()::version)
-        .exceptionally(unused -> Optional.empty())
+        .exceptionally(_ -> Optional.empty())
         .thenAccept(reported -> version = reported)
-        .thenCompose(unused -> opened.connect())
-        .thenCompose(unused -> execute(PREPARATION, Transcript.EMPTY, WatchTimeouts.SHORT))
+        .thenCompose(_ -> opened.connect())
+        .thenCompose(_ -> execute(PREPARATION, Transcript.EMPTY, WatchTimeouts.SHORT))
         .thenRun(() -> needsReconnect = false);
   }
 
@@ -245,7 +245,7 @@ final class Server implements Closeable {
             LeaderConnection current = connection;
             if (current != null && !session.isSimulated()) {
               // A graceful shutdown can take seconds, and the data is not needed.
-              var unused =
+              var _ =
                   session.execute(running -> current.killAll().handle((unused2, unused3) -> true));
             }
           } finally {
@@ -259,7 +259,7 @@ final class Server implements Closeable {
   @Override
   public void close() throws IOException {
     try (thread) {
-      var unused = RunSeries.result(closing);
+      var _ = RunSeries.result(closing);
     } catch (EnvironmentException e) {
       throw new IOException(e);
     }

@@ -118,7 +118,7 @@ final class WatchLog {
                 responses.stream()
                     .flatMap(response -> splitByRevision(response, storeRevision).stream())
                     .toList(),
-                error.filter(unused -> step == lastStep))));
+                error.filter(_ -> step == lastStep))));
   }
 
   /**

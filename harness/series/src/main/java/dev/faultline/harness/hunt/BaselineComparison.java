@@ -70,7 +70,7 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
     try (RunSetup setup = RunSetup.of(Scenario.resolve(hunted))) {
       NearbyRuns nearby = new NearbyRuns(setup.request().scenario(), setup.request().plan());
       return new Confirmation(kind, nearby, Optional.empty(), workers, stopSignal)
-          .compare(Optional.of(hunted), other, VARIATIONS, unused -> {})
+          .compare(Optional.of(hunted), other, VARIATIONS, _ -> {})
           .describeBaseline(baseline);
 
     } catch (EnvironmentException e) {

@@ -14,6 +14,7 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,7 +81,7 @@ record CrashPoint(
               Optional.of(CrashState.BTRFS_NAMES),
               LATE_POWER_LOSS));
     }
-    return points;
+    return Collections.unmodifiableList(points);
   }
 
   private static boolean isOwnName(SiteCall call, CrashState state) {

@@ -73,7 +73,7 @@ public record ExercisedCounts(
                     .filter(fault -> fault.kind() instanceof StandardFault)
                     .map(fault -> fault.kind().label() + ":" + fault.variant().label()),
                 Stream.concat(
-                    Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()),
+                    Stream.of(UNTIL_WRITES).filter(_ -> run.plan().waitsForWrites()),
                     run.scenario().faults().sequences().stream()
                         .map(each -> SEQUENCE_PREFIX + each.label())))),
         oneRunPerName(variants.stream()));

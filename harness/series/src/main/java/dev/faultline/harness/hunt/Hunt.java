@@ -94,7 +94,7 @@ public final class Hunt {
   private final Set<String> acceptedFindingIds;
   private final Seed seed;
   private final Limits limits;
-  private Listener listener = unused -> {};
+  private Listener listener = _ -> {};
   private final Workers workers;
   private final RunSeries series = new RunSeries();
 
@@ -494,7 +494,7 @@ public final class Hunt {
       case SimulationResult.Checked checked ->
           Optional.of(new HuntedRun(number, options.texts(), checked.run()));
 
-      case SimulationResult.Failed(WorkerLostException lost, var unused) ->
+      case SimulationResult.Failed(WorkerLostException lost, var _) ->
           Optional.of(HuntedRun.lost(number, options.texts(), lost));
       case SimulationResult.Failed failed ->
           Optional.of(

@@ -83,7 +83,7 @@ public record HuntFile(
           hunt.shard == null ? Shard.UNSHARDED : Shard.parse(hunt.shard),
           hunt.record,
           hunt.corpus);
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       throw new UserError("hunt", "there is no hunt.json in " + directory);
     } catch (StoredResultsException | IllegalArgumentException e) {
       throw new UserError(file.toString(), "this hunt cannot be read (" + e.getMessage() + ")");
@@ -150,7 +150,7 @@ public record HuntFile(
           && withoutSeed(last.options).equals(withoutSeed(options))) {
         record.inheritBaseline(last.record);
       }
-    } catch (UserError | IOException unused) {
+    } catch (UserError | IOException _) {
       // There is no previous hunt that this version can read.
     }
   }

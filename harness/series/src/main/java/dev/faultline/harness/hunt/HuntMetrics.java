@@ -84,7 +84,7 @@ public final class HuntMetrics {
   }
 
   private SortedMap<Integer, Long> getOrCreateHistogram(RunMetric metric) {
-    return histograms.computeIfAbsent(metric, unused -> new TreeMap<>());
+    return histograms.computeIfAbsent(metric, _ -> new TreeMap<>());
   }
 
   /** Returns whether there are enough runs to serve as the baseline for another hunt. */
@@ -119,7 +119,7 @@ public final class HuntMetrics {
     SequencedMap<String, List<String>> valuesBySubject = new LinkedHashMap<>();
     histograms.forEach((metric, values) ->
         valuesBySubject
-            .computeIfAbsent(metric.subject(), unused -> new ArrayList<>())
+            .computeIfAbsent(metric.subject(), _ -> new ArrayList<>())
             .add(metric.format(mean(values))));
     List<String> parts = new ArrayList<>();
     valuesBySubject.forEach(

@@ -269,7 +269,7 @@ public final class HuntRecord {
     if (runsById.isEmpty()) {
       violationsByKind.remove(kind);
     } else if (violationsByKind.containsKey(kind) || !findings.containsKey(kind)) {
-      Map<String, Long> all = violationsByKind.computeIfAbsent(kind, unused -> new TreeMap<>());
+      Map<String, Long> all = violationsByKind.computeIfAbsent(kind, _ -> new TreeMap<>());
       runsById.forEach((id, runs) -> all.merge(id, runs, Long::sum));
     }
   }
@@ -472,7 +472,7 @@ public final class HuntRecord {
 
   /** Records how many runs of the kind {@code noun} the time limit has prevented. */
   public void recordSkipped(String noun, long count) {
-    skipped.compute(noun, (unused, earlier) -> count > 0 ? count : null);
+    skipped.compute(noun, (_, earlier) -> count > 0 ? count : null);
   }
 
   /** Returns what the time limit has prevented, such as {@code 3 regression runs}. */

@@ -174,7 +174,7 @@ public record HuntedRun(
                     .remedy()
                     .lines()
                     .filter(line -> !line.isBlank())
-                    .reduce("", (unused, last) -> last)
+                    .reduce("", (_, last) -> last)
                     .strip(),
             List.of(),
             new Json.Obj(Map.of()),

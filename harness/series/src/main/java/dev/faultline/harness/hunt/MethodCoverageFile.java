@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,6 @@ public final class MethodCoverageFile {
                         NumberText.count(group.neverRan.size()),
                         NumberText.count(group.size),
                         group.name)));
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 }

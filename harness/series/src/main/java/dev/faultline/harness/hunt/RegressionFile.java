@@ -76,7 +76,7 @@ public record RegressionFile(Path path) {
    */
   public void check(List<Path> inputs) throws IOException {
     OutputFile.requireNoInput(path, inputs);
-    var unused = entries();
+    var _ = entries();
   }
 
   /** Returns the part of a comment that names the system of a file. */

@@ -60,7 +60,7 @@ record RoleTargets(List<FaultSpec> faults) {
   }
 
   Recipe recipe() {
-    return Recipe.of("role-targets", unused -> !faults.isEmpty(), this::plan);
+    return Recipe.of("role-targets", _ -> !faults.isEmpty(), this::plan);
   }
 
   private void plan(RunDraft run, RandomGenerator random) {

@@ -25,7 +25,7 @@ final class RunDeadline {
   /** Creates the deadline, which is reached when {@code timeLimit} completes. */
   RunDeadline(CompletableFuture<?> timeLimit, LongSupplier nowNanos) {
     this.nowNanos = nowNanos;
-    var unused = timeLimit.thenRun(() -> abandon(/* includesOverdue= */ false));
+    var _ = timeLimit.thenRun(() -> abandon(/* includesOverdue= */ false));
   }
 
   /** A run in progress. */

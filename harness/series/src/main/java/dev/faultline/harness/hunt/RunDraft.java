@@ -101,7 +101,7 @@ final class RunDraft {
 
   /** Returns this run's random stream called {@code name}. */
   RandomGenerator random(String name) {
-    return randomStreams.computeIfAbsent(name, unused -> seed.fork(name).random());
+    return randomStreams.computeIfAbsent(name, _ -> seed.fork(name).random());
   }
 
   /** Sets an option, unless it is {@linkplain #pin pinned}. */
@@ -214,7 +214,7 @@ final class RunDraft {
   <T> Optional<T> get(ScenarioKey<T> key) {
     GivenOptions given = space.given();
     GivenOptions all = given.text(key).isPresent() ? given : given.overlaidWith(options);
-    return all.text(key).map(unused -> all.value(key));
+    return all.text(key).map(_ -> all.value(key));
   }
 
   /** Returns whether faults end on a condition, such as a number of writes. */

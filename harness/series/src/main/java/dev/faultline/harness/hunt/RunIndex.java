@@ -134,7 +134,7 @@ public final class RunIndex {
           found.add(line);
         }
       }
-    } catch (NoSuchFileException | EOFException unused) {
+    } catch (NoSuchFileException | EOFException _) {
       // An earlier release wrote no index, and a killed hunt may have written only a part.
     } catch (ZipException | JacksonException e) {
       throw new UserError(file.toString(), "this file cannot be read (" + e.getMessage() + ")");

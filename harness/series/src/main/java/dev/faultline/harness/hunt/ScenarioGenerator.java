@@ -25,6 +25,7 @@ import dev.faultline.nemeses.plan.FaultSequence;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,7 +96,7 @@ public final class ScenarioGenerator {
     all.add(CrashSurvey.recipe(space));
     all.add(RoleTargets.of(roles, space::allows).recipe());
     all.addAll(CallFaults.of(roles, space::allows).recipes());
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /** Returns the modifiers in the order in which they apply. */
@@ -212,7 +213,7 @@ public final class ScenarioGenerator {
     SearchSpace space;
     try {
       space = SearchSpace.of(simulated);
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return List.of(); // A hunt would refuse these options.
     }
     Scenario scenario = Scenario.resolve(simulated);

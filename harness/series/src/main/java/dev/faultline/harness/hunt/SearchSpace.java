@@ -184,7 +184,7 @@ record SearchSpace(
       return faults;
     }
     for (FaultSpec fault : scenario.faults().kinds()) {
-      faults.computeIfAbsent(fault.kind(), unused -> new ArrayList<>()).add(fault);
+      faults.computeIfAbsent(fault.kind(), _ -> new ArrayList<>()).add(fault);
     }
     if (!faults.isEmpty()
         && !scenario.system().declaresRoles()
@@ -274,7 +274,7 @@ record SearchSpace(
     Scenario scenario =
         Scenario.resolve(
             withSimulatedCluster(requested).withValue(FaultSettings.FAULTS, List.of(fault)));
-    return RunSetup.hasSimulator(scenario, unused -> true)
+    return RunSetup.hasSimulator(scenario, _ -> true)
         && RunSetup.supportedFaults(scenario).includes(fault);
   }
 

@@ -67,7 +67,7 @@ final class SequenceMix {
   static Recipe givenSequences() {
     return new Recipe(
         "sequences",
-        unused -> 1,
+        _ -> 1,
         (run, random) -> {
           if (run.requireNodes(FaultSequence.MIN_NODES)) {
             chooseElectionTimeout(run);
@@ -203,7 +203,7 @@ final class SequenceMix {
             ? space.variants().snapshotRule()
             : space
                 .cheapSnapshots()
-                .filter(unused ->
+                .filter(_ ->
                     random.nextInt(3) < (replacesMember ? 2 : 1)
                         || run.hasSequence(FaultSequence.QUORUM_SWAP));
     if (rule.isPresent()) {

@@ -93,7 +93,7 @@ public final class SiteCoverage {
       FaultAttributes failpoint = window.attributes();
       if (window.effect() == FaultWindow.Effect.EFFECTIVE) {
         Site hit = new Site(0, 0, List.of(failpoint.variant() + " " + failpoint.timing()));
-        sites.computeIfPresent(failpoint.site(), (unused, site) -> site.merge(hit));
+        sites.computeIfPresent(failpoint.site(), (_, site) -> site.merge(hit));
       }
     }
     crashPoints.add(run, isAllowed);
@@ -126,8 +126,7 @@ public final class SiteCoverage {
       for (SitePattern other : byStack.get(general.hash())) {
         if (other.call() == general.call() && isRandom.test(other.target())) {
           distinct.computeIfPresent(
-              other.toString(),
-              (unused, site) -> site.runs > MAX_RUNS_OF_RANDOM_NAME ? site : null);
+              other.toString(), (_, site) -> site.runs > MAX_RUNS_OF_RANDOM_NAME ? site : null);
         }
       }
     }

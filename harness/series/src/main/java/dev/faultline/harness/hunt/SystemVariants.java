@@ -145,7 +145,7 @@ record SystemVariants(
     ScenarioKey<?> key = requireScenarioKey(setting);
     for (String value : nonDefaultValues(setting).toList()) {
       try {
-        var unused = Scenario.resolve(GivenOptions.NONE.with(key, value));
+        var _ = Scenario.resolve(GivenOptions.NONE.with(key, value));
       } catch (UserError e) {
         throw new UserError(setting.where(), e.problem());
       }
@@ -208,7 +208,7 @@ record SystemVariants(
             .filter(setting ->
                 other.settings.stream().anyMatch(each -> each.names().equals(setting.names())))
             .toList(),
-        snapshotRule.filter(unused -> snapshotRule.equals(other.snapshotRule)),
+        snapshotRule.filter(_ -> snapshotRule.equals(other.snapshotRule)),
         profile);
   }
 

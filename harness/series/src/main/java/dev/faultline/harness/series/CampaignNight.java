@@ -172,7 +172,7 @@ public final class CampaignNight {
             options,
             unusedNote -> {},
             Optional.of(new HuntSession.InCampaign(key, state.search(key))));
-    var unused = interruption.thenRun(hunt::interrupt);
+    var _ = interruption.thenRun(hunt::interrupt);
     HuntSummary summary = hunt.execute().summary();
     return new RunOutcome(
         summary.exitCode().label(),

@@ -104,7 +104,7 @@ public final class CampaignSession {
             options.out(),
             options.against(),
             display::note);
-    try (var unused =
+    try (var _ =
             directory
                 .tryLock()
                 .orElseThrow(() ->

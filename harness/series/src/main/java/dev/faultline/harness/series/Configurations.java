@@ -46,7 +46,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     String given = arguments(common);
     options.computeIfPresent(
         ClusterSettings.ARGUMENTS.word(),
-        (unused, all) -> all.startsWith(given) ? all.substring(given.length()).strip() : all);
+        (_, all) -> all.startsWith(given) ? all.substring(given.length()).strip() : all);
     return Reproducer.of(key, options);
   }
 
@@ -80,8 +80,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     Map<ScenarioKey<?>, String> added = new LinkedHashMap<>();
     run.options().forEach((name, text) -> added.put(Scenario.keyNamed(name), text));
     added.computeIfPresent(
-        ClusterSettings.ARGUMENTS,
-        (unused, variants) -> (arguments(common) + " " + variants).strip());
+        ClusterSettings.ARGUMENTS, (_, variants) -> (arguments(common) + " " + variants).strip());
     GivenOptions options = common.overlaidWith(GivenOptions.ofOptions(added));
     Candidate candidate;
     try (RunSetup setup = RunSetup.of(Scenario.resolve(options))) {

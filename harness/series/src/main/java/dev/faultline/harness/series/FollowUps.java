@@ -284,7 +284,7 @@ public final class FollowUps {
     Path previous = RunDirectory.resolvePointer(latest);
     try {
       return new ExperimentRunner(out, workers, stop).runOnce(run.get());
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return Optional.empty(); // The system has lost a workload or a fault that the run had.
     } finally {
       // A run that passes is deleted.
@@ -319,7 +319,7 @@ public final class FollowUps {
                 relativePath(
                     new RunSeries()
                         .execute(new Run(setup.request(), RunListener.SILENT), workers))));
-      } catch (EnvironmentException unused) {
+      } catch (EnvironmentException _) {
         // The finding is reported without a run.
       }
     }

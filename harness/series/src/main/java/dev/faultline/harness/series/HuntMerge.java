@@ -59,7 +59,7 @@ public final class HuntMerge {
   /** Returns the hunt's scenario if {@link #write} will repeat runs that no shard has stored. */
   public Optional<Scenario> scenarioToRepeat() {
     return Optional.ofNullable(given)
-        .filter(unused -> needsReruns)
+        .filter(_ -> needsReruns)
         .map(options ->
             Scenario.resolve(options.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)));
   }
@@ -86,7 +86,7 @@ public final class HuntMerge {
       HuntFile hunt, boolean needsReruns, HuntDisplay display) throws IOException {
     try {
       GivenOptions given = hunt.source().load();
-      var unused = RunSetup.querySimulator(Scenario.resolve(given), Simulator::runsPrograms);
+      var _ = RunSetup.querySimulator(Scenario.resolve(given), Simulator::runsPrograms);
       return given;
     } catch (UserError e) {
       if (needsReruns) {

@@ -52,7 +52,7 @@ final class HuntPages {
   static void checkDirectory(Path directory, List<Path> inputs) throws IOException {
     for (Map.Entry<String, OutputKind> file : FILES) {
       if (Files.exists(directory.resolve(file.getKey()))) {
-        var unused = OutputFile.of(directory.resolve(file.getKey()), file.getValue(), inputs);
+        var _ = OutputFile.of(directory.resolve(file.getKey()), file.getValue(), inputs);
       }
     }
   }

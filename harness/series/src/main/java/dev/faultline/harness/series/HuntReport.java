@@ -149,7 +149,7 @@ record HuntReport(
                   system ->
                       system
                           .ability(MeasuredDetection.class)
-                          .filter(unused -> !system.hasNamedRoles())
+                          .filter(_ -> !system.hasNamedRoles())
                           .map(MeasuredDetection::detectionRates));
       if (measured.isPresent()) {
         DetectionRates rates = measured.get();
@@ -243,7 +243,7 @@ record HuntReport(
         verdict,
         finding.kind(),
         List.copyOf(finding.ids().keySet()),
-        checked.filter(unused -> isHeadline).map(FinishedRun::headline).orElse(finding.summary()),
+        checked.filter(_ -> isHeadline).map(FinishedRun::headline).orElse(finding.summary()),
         finding.runs(),
         reproduceCommands,
         directory.orElse(null),
@@ -311,7 +311,7 @@ record HuntReport(
             finding.number() == 0 ? runOptions : commonOptions.overlaidWith(runOptions));
     try (RunSetup setup = RunSetup.of(scenario, runsDirectory, reproduceCommands)) {
       return Optional.of(new Run(setup.request(), RunListener.SILENT).execute().directory());
-    } catch (EnvironmentException unused) {
+    } catch (EnvironmentException _) {
       return Optional.empty(); // It did not start during the hunt either.
     }
   }

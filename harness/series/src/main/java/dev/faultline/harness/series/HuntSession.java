@@ -23,7 +23,6 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.series.Observations;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +78,7 @@ public final class HuntSession {
 
   public HuntOutcome execute() throws IOException, EnvironmentException {
     checkOutputFiles();
-    try (Closeable unused = new HuntDirectory(out).lock();
+    try (var _ = new HuntDirectory(out).lock();
         Workers workers = new Workers(options.threads(), options.compilers(), display::note)) {
       return execute(huntFile.source().load(), workers);
     }
@@ -144,7 +143,7 @@ public final class HuntSession {
       hunt.enableStorage(storageOptions());
       hunt.recordCallSitesIn(huntFile.record().callSites());
     }
-    var unused = interruption.thenRun(hunt::stop);
+    var _ = interruption.thenRun(hunt::stop);
     display.runsStarted(this::interrupt);
     Shard shard = huntFile.shard();
     display.printLine(

@@ -76,7 +76,7 @@ public final class SeriesState {
       return Files.exists(file)
           ? Optional.of(JsonFiles.read(file, Stored.class, VERSION))
           : Optional.empty();
-    } catch (IOException | StoredResultsException unused) {
+    } catch (IOException | StoredResultsException _) {
       notes.accept("ignoring the state of earlier nights, because " + file + " cannot be read");
       return Optional.empty();
     }

@@ -64,7 +64,7 @@ class GeneratedProjectsTest {
           .images()
           .get(
               image,
-              unused ->
+              _ ->
                   new UnpackedImage(
                       image, "sha256:0", root, ImageConfiguration.EMPTY, ImageOwners.ALL_ROOT));
     }
@@ -98,7 +98,7 @@ class GeneratedProjectsTest {
                   name,
                   kind == Kind.TESTS ? "tests" : "app",
                   replicas,
-                  servers.stream().filter(unused -> random.nextBoolean()).toList(),
+                  servers.stream().filter(_ -> random.nextBoolean()).toList(),
                   kind == Kind.SERVER ? ", expose: [80]" : "",
                   getsFaults && random.nextBoolean() ? ", restart: always" : ""));
       for (int replica = 1; getsFaults && replica <= replicas; replica++) {

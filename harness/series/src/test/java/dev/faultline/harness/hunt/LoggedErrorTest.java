@@ -53,7 +53,7 @@ class LoggedErrorTest {
             .mapToObj(number ->
                 new Planted(
                     number,
-                    KINDS.stream().filter(unused -> random.nextInt(4) == 0).toList(),
+                    KINDS.stream().filter(_ -> random.nextInt(4) == 0).toList(),
                     random.nextInt(4) == 0))
             .toList();
     Map<Path, HuntFile> shards = new LinkedHashMap<>();

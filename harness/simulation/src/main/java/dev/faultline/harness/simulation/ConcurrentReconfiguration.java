@@ -98,7 +98,7 @@ final class ConcurrentReconfiguration {
   private void removePhantomMembers(BooleanSupplier settled) {
     if (!areOperatorsIdle() || !settled.getAsBoolean()) {
       for (String phantom : SimulatedSystem.PHANTOM_MEMBERS) {
-        var unused = helper.remove(phantom);
+        var _ = helper.remove(phantom);
       }
       scheduler.after(maxDelayNanos, () -> removePhantomMembers(settled));
     }
@@ -134,8 +134,8 @@ final class ConcurrentReconfiguration {
             members.containsKey(phantom)
                 ? membership.remove(viaNode, phantom)
                 : membership.add(viaNode, phantom))
-        .thenCompose(unused -> membership.members(viaNode))
-        .handle((members, unused) -> members != null && !members.containsKey(node));
+        .thenCompose(_ -> membership.members(viaNode))
+        .handle((members, _) -> members != null && !members.containsKey(node));
   }
 
   private <T> T pickRandom(List<T> choices) {
@@ -166,7 +166,7 @@ final class ConcurrentReconfiguration {
       }
       boolean isPhantom = random.nextInt(PHANTOM_MEMBER_ONE_IN) == 0;
       target = pickRandom(isPhantom ? SimulatedSystem.PHANTOM_MEMBERS : nodes);
-      var unused =
+      var _ =
           (isPhantom ? addAndRemovePhantom(target) : removeAndReAdd(target))
               .thenCompose(unused2 -> randomDelay())
               .thenRun(this::startNextChange);
@@ -174,17 +174,17 @@ final class ConcurrentReconfiguration {
 
     private CompletionStage<Void> addAndRemovePhantom(String phantom) {
       return add(phantom)
-          .handle((unused, unused2) -> null)
-          .thenCompose(unused -> randomDelay())
-          .thenCompose(unused -> promote(phantom))
-          .handle((unused, unused2) -> null)
-          .thenCompose(unused -> retryUntilSuccess(() -> remove(phantom)));
+          .handle((_, unused2) -> null)
+          .thenCompose(_ -> randomDelay())
+          .thenCompose(_ -> promote(phantom))
+          .handle((_, unused2) -> null)
+          .thenCompose(_ -> retryUntilSuccess(() -> remove(phantom)));
     }
 
     private CompletionStage<Void> removeAndReAdd(String node) {
       return retryUntilSuccess(() -> remove(node))
-          .thenCompose(unused -> retryUntilSuccess(() -> add(node)))
-          .thenCompose(unused -> retryUntilSuccess(() -> promote(node)));
+          .thenCompose(_ -> retryUntilSuccess(() -> add(node)))
+          .thenCompose(_ -> retryUntilSuccess(() -> promote(node)));
     }
 
     private CompletionStage<Void> remove(String node) {
@@ -207,7 +207,7 @@ final class ConcurrentReconfiguration {
     }
 
     private CompletionStage<Void> promote(String node) {
-      return requestChange(node, unused -> true, viaNode -> membership.promote(viaNode, node));
+      return requestChange(node, _ -> true, viaNode -> membership.promote(viaNode, node));
     }
 
     /**
@@ -225,8 +225,7 @@ final class ConcurrentReconfiguration {
               isNeededGivenMembership.test(members.containsKey(node))
                   ? requestViaAny(first, request)
                   : CompletableFuture.completedFuture(null))
-          .whenComplete(
-              (unused, failure) -> contact = failure == null ? contact : pickRandom(nodes));
+          .whenComplete((_, failure) -> contact = failure == null ? contact : pickRandom(nodes));
     }
 
     /**
@@ -241,15 +240,15 @@ final class ConcurrentReconfiguration {
       }
       CompletionStage<Void> second = request.apply(pickRandom(nodes));
       return first
-          .exceptionallyCompose(unused -> second)
-          .acceptEither(second.exceptionallyCompose(unused -> first), unused -> {});
+          .exceptionallyCompose(_ -> second)
+          .acceptEither(second.exceptionallyCompose(_ -> first), _ -> {});
     }
 
     CompletionStage<Void> retryUntilSuccess(Supplier<CompletionStage<Void>> attempt) {
       return attempt
           .get()
           .exceptionallyCompose(
-              unused -> randomDelay().thenCompose(unused2 -> retryUntilSuccess(attempt)));
+              _ -> randomDelay().thenCompose(unused2 -> retryUntilSuccess(attempt)));
     }
 
     private CompletionStage<Void> randomDelay() {

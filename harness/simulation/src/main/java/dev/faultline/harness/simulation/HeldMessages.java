@@ -67,7 +67,7 @@ public final class HeldMessages {
       return;
     }
     backlogs
-        .computeIfAbsent(link, unused -> new ArrayDeque<>())
+        .computeIfAbsent(link, _ -> new ArrayDeque<>())
         .add(new Message(scheduler.nowNanos(), inspection, delivery));
     if (backlog == null) {
       deliverNext(link);
@@ -84,7 +84,7 @@ public final class HeldMessages {
     Queue<Message> backlog = Objects.requireNonNull(backlogs.get(link));
     Message first = backlog.element();
     if (!first.inspection.isDone()) {
-      var unused = first.inspection.whenComplete((result, failure) -> deliverNext(link));
+      var _ = first.inspection.whenComplete((result, failure) -> deliverNext(link));
       return;
     }
     if (holdsMessage.test(link)) {

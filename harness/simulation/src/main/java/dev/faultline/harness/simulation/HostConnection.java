@@ -34,7 +34,7 @@ record HostConnection(SimulatedHost host, Consumer<Runnable> delivery, Scheduler
 
   @Override
   public void schedule(Duration delay, Runnable task) {
-    var unused = scheduler.after(delay.toNanos(), task);
+    var _ = scheduler.after(delay.toNanos(), task);
   }
 
   /** Like {@link #call}, but without a timeout. */

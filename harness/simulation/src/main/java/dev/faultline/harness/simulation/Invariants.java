@@ -23,8 +23,7 @@ final class Invariants {
    * @throws InvariantViolationException if a different fact has been recorded
    */
   int assertAgreement(SafetyInvariant invariant, Object subject, Object fact) {
-    Map<Object, Object> factsBySubject =
-        facts.computeIfAbsent(invariant, unused -> new HashMap<>());
+    Map<Object, Object> factsBySubject = facts.computeIfAbsent(invariant, _ -> new HashMap<>());
     Object previous = factsBySubject.putIfAbsent(subject, fact);
     if (previous == null) {
       return factsBySubject.size();
@@ -45,6 +44,6 @@ final class Invariants {
    * necessary.
    */
   <T> T shared(Class<T> type, Supplier<T> factory) {
-    return type.cast(shared.computeIfAbsent(type, unused -> factory.get()));
+    return type.cast(shared.computeIfAbsent(type, _ -> factory.get()));
   }
 }

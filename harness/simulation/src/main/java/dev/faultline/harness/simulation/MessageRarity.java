@@ -25,7 +25,7 @@ final class MessageRarity {
    * is. The result is at least 1.
    */
   double recordAndGetRarity(Class<?> kind) {
-    Count count = countsByType.computeIfAbsent(kind, unused -> new Count());
+    Count count = countsByType.computeIfAbsent(kind, _ -> new Count());
     count.messageCount++;
     messageCount++;
     double average = (double) messageCount / countsByType.size();

@@ -135,7 +135,7 @@ final class QuorumLivenessCheck {
       return;
     }
     SimulatedHost target = majority.get(writeAttempts++ % majority.size());
-    var unused =
+    var _ =
         clients
             .open(target.name)
             .thenCompose(client ->

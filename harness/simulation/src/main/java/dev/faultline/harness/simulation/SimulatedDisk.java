@@ -122,7 +122,7 @@ final class SimulatedDisk {
     directory.crash(crashRandom);
     journal.crash(crashRandom);
     if (!directory.isDamaged() && faultRates.occurs(SimulatorFault.BIT_ROT, random)) {
-      var unused = directory.damage(random, name -> true);
+      var _ = directory.damage(random, name -> true);
     }
     Map<String, Integer> sizesAfter = directory.sizes();
     return () ->

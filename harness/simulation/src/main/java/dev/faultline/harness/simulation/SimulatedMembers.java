@@ -161,7 +161,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     }
     return operators
         .remove(node)
-        .thenCompose(unused -> {
+        .thenCompose(_ -> {
           host.crash(NodeCondition.DOWN);
           beingErased.add(node);
           return operators.isRemoved(node);

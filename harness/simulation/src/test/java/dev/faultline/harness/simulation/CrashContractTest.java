@@ -78,7 +78,7 @@ class CrashContractTest {
               DataFile::new));
     }
     MemoryDirectory directory = new MemoryDirectory("n1");
-    directory.setChangeListener(kind == Kind.IN_MEMORY ? null : unused -> {});
+    directory.setChangeListener(kind == Kind.IN_MEMORY ? null : _ -> {});
     return new MemoryDisk(directory);
   }
 

@@ -59,7 +59,7 @@ class SimulatedNetworkTest {
         new SimulatedNetwork(new VirtualScheduler(), new SplittableRandom(1), LATE);
     long[] ways =
         LongStream.range(0, 10_000)
-            .map(unused -> network.segmentLatencyNanos(new Link("n1", "n2"), 100).orElseThrow())
+            .map(_ -> network.segmentLatencyNanos(new Link("n1", "n2"), 100).orElseThrow())
             .toArray();
 
     long heldUp = LongStream.of(ways).filter(way -> way > LATE.maxLatencyNanos()).count();
@@ -78,7 +78,7 @@ class SimulatedNetworkTest {
     network.setLinkStates(
         Map.of(lossy, LinkState.lossy(0.3, Duration.ofMillis(200), Duration.ZERO)));
 
-    assertThat(IntStream.range(0, 10_000).filter(unused -> network.shouldDrop(lossy)).count())
+    assertThat(IntStream.range(0, 10_000).filter(_ -> network.shouldDrop(lossy)).count())
         .isBetween(2_500L, 3_500L);
     assertThat(network.shouldDrop(new Link("n2", "n1"))).isFalse();
   }

@@ -33,7 +33,7 @@ public final class DiskFaultSupport {
   private static boolean hasFuseDevice() {
     try (RandomAccessFile device = new RandomAccessFile("/dev/fuse", "rw")) {
       return device.getFD().valid();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -44,7 +44,7 @@ public final class DiskFaultSupport {
           .filter(line -> line.startsWith(CAP_EFF_PREFIX))
           .map(line -> Long.parseUnsignedLong(line.substring(CAP_EFF_PREFIX.length()).strip(), 16))
           .anyMatch(effective -> (effective & CAP_SYS_ADMIN_MASK) != 0);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -165,8 +165,8 @@ public final class MemberChanges implements AutoCloseable {
 
   private CompletionStage<Void> attemptRemoval(String node) {
     return requireQuorumWithout(node)
-        .thenCompose(unused -> hosts.setExitAllowed(node, true))
-        .thenCompose(unused ->
+        .thenCompose(_ -> hosts.setExitAllowed(node, true))
+        .thenCompose(_ ->
             tryMarkLeaving(node)
                 ? recordingFailure(node, "remove", requestRemoval(node))
                 : hosts
@@ -179,7 +179,7 @@ public final class MemberChanges implements AutoCloseable {
     announce(node, MemberRequest.REMOVE);
     CompletionStage<Void> viaOthers = viaOtherMembers(node, via -> membership.remove(via, node));
     return mayAskAffectedNode()
-        ? viaOthers.exceptionallyCompose(unused -> membership.remove(node, node))
+        ? viaOthers.exceptionallyCompose(_ -> membership.remove(node, node))
         : viaOthers;
   }
 
@@ -201,10 +201,10 @@ public final class MemberChanges implements AutoCloseable {
         responses.add(
             membership
                 .members(other)
-                .handle((members, unused) -> members != null)
+                .handle((members, _) -> members != null)
                 .toCompletableFuture()));
     return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             responses.stream().filter(CompletableFuture::join).count() > others.size() / 2
                 ? completedStage()
                 : failedStage("no majority of the others answers"));
@@ -217,7 +217,7 @@ public final class MemberChanges implements AutoCloseable {
       return completedStage();
     }
     if (stage(node) == Stage.LEAVING) { // A quorum may need this node, even for an earlier change.
-      var unused = hosts.startJoining(node, nodes());
+      var _ = hosts.startJoining(node, nodes());
     }
     CompletableFuture<Void> pending = rejoinsByNode.get(node);
     if (pending == null || pending.isDone()) {
@@ -230,21 +230,20 @@ public final class MemberChanges implements AutoCloseable {
   private CompletionStage<Void> rejoin(String node) {
     return switch (stage(node)) {
       case MEMBER -> completedStage();
-      case LEAVING ->
-          retryUntilSuccess(() -> attemptRemoval(node)).thenCompose(unused -> rejoin(node));
+      case LEAVING -> retryUntilSuccess(() -> attemptRemoval(node)).thenCompose(_ -> rejoin(node));
       case REMOVED ->
           hosts
               .erase(node)
               .thenRun(() -> setStage(node, Stage.ERASED))
-              .thenCompose(unused -> rejoin(node));
+              .thenCompose(_ -> rejoin(node));
       case ERASED ->
           retryUntilSuccess(() -> recordingFailure(node, "add", requestAddition(node)))
               .thenRun(() -> setStage(node, Stage.ADDED))
-              .thenCompose(unused -> rejoin(node));
+              .thenCompose(_ -> rejoin(node));
       case ADDED ->
           startAndPromote(node)
               .thenRun(() -> setStage(node, Stage.MEMBER))
-              .thenCompose(unused -> hosts.setExitAllowed(node, false));
+              .thenCompose(_ -> hosts.setExitAllowed(node, false));
     };
   }
 
@@ -269,8 +268,8 @@ public final class MemberChanges implements AutoCloseable {
             recordingFailure(
                 node, "list", viaOtherMembers(node, via -> queryMembersIncluding(node, via))))
         .thenCompose(members -> hosts.startJoining(node, members))
-        .thenCompose(unused -> awaitStartup(node))
-        .thenCompose(unused ->
+        .thenCompose(_ -> awaitStartup(node))
+        .thenCompose(_ ->
             recordingFailure(node, "promote", requestPromotion(node))
                 .exceptionallyCompose(failure -> retryLater(() -> startAndPromote(node), failure)));
   }
@@ -311,7 +310,7 @@ public final class MemberChanges implements AutoCloseable {
       String node, Function<String, CompletionStage<T>> request) {
     CompletionStage<T> result = failedStage("there is no other member");
     for (String other : otherFullMembers(node)) {
-      result = result.exceptionallyCompose(unused -> request.apply(other));
+      result = result.exceptionallyCompose(_ -> request.apply(other));
     }
     return result;
   }
@@ -346,7 +345,7 @@ public final class MemberChanges implements AutoCloseable {
 
   private <T> CompletionStage<T> recordingFailure(
       String node, String request, CompletionStage<T> response) {
-    return response.whenComplete((unused, failure) -> {
+    return response.whenComplete((_, failure) -> {
       if (failure != null) {
         synchronized (this) {
           failuresByNode.put(node, "'" + request + "' failed: " + StageFailure.message(failure));
@@ -412,9 +411,8 @@ public final class MemberChanges implements AutoCloseable {
   private synchronized CompletableFuture<Void> enqueue(Supplier<CompletionStage<Void>> change) {
     CompletableFuture<Void> completion =
         lastChange
-            .handle((unused, unused2) -> null)
-            .thenCompose(
-                unused -> isClosed() ? failedStage("the cluster is closed") : change.get());
+            .handle((_, unused2) -> null)
+            .thenCompose(_ -> isClosed() ? failedStage("the cluster is closed") : change.get());
     lastChange = completion;
     return completion;
   }

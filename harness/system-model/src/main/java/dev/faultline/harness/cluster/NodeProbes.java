@@ -111,8 +111,7 @@ public final class NodeProbes implements AutoCloseable {
   public CompletionStage<NodeCondition> confirmCondition(String node, NodeCondition condition) {
     return condition == NodeCondition.PAUSED && statusProbe != null
         ? status(node, PAUSE_PROBE_TIMEOUT)
-            .handle(
-                (status, unused) -> status == null ? NodeCondition.PAUSED : NodeCondition.RUNNING)
+            .handle((status, _) -> status == null ? NodeCondition.PAUSED : NodeCondition.RUNNING)
         : CompletableFuture.completedFuture(condition);
   }
 
@@ -159,7 +158,7 @@ public final class NodeProbes implements AutoCloseable {
     HttpRequest.Builder request =
         HttpRequest.newBuilder().timeout(SET_CLOCK_TIMEOUT).POST(BodyPublishers.noBody());
     return sendToMetricsPort(node, CLOCK_PATH + "?rate=" + rate, request)
-        .<Void>thenApply(unused -> null)
+        .<Void>thenApply(_ -> null)
         .exceptionallyCompose(error -> {
           boolean isStarting = error.getCause() instanceof ConnectException;
           if (isStarting && rate == 1) {
@@ -236,7 +235,7 @@ public final class NodeProbes implements AutoCloseable {
     for (String node : nodes) {
       versions =
           versions.thenCombine(
-              statusProbe.version(node, TIMEOUT).exceptionally(unused -> Optional.empty()),
+              statusProbe.version(node, TIMEOUT).exceptionally(_ -> Optional.empty()),
               (known, version) -> {
                 version.ifPresent(known::add);
                 return known;

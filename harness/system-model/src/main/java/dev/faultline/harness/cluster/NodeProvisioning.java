@@ -44,7 +44,7 @@ public final class NodeProvisioning {
     for (String node : nodes) {
       for (String port : system.roleOf(node).network().extraPorts().keySet()) {
         extraPorts
-            .computeIfAbsent(port, unused -> new LinkedHashMap<>())
+            .computeIfAbsent(port, _ -> new LinkedHashMap<>())
             .put(node, allocator.allocate(port, node));
       }
     }
@@ -63,10 +63,10 @@ public final class NodeProvisioning {
   public static NodeAddresses placeholderAddresses(
       SystemDescription system, List<String> nodes, String nodeName) {
     InetSocketAddress placeholder = Loopback.at(0);
-    Map<String, InetSocketAddress> all = Maps.toMap(nodes, unused -> placeholder);
-    Map<String, Integer> ports = Maps.toMap(nodes, unused -> placeholder.getPort());
+    Map<String, InetSocketAddress> all = Maps.toMap(nodes, _ -> placeholder);
+    Map<String, Integer> ports = Maps.toMap(nodes, _ -> placeholder.getPort());
     Map<String, Map<String, Integer>> extraPorts =
-        Maps.transformValues(system.roleOf(nodeName).network().extraPorts(), unused -> ports);
+        Maps.transformValues(system.roleOf(nodeName).network().extraPorts(), _ -> ports);
     return new NodeAddresses(
             nodeName,
             placeholder,

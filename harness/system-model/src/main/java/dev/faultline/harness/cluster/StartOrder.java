@@ -44,7 +44,7 @@ public record StartOrder(Nodes nodes, Executor afterPollInterval) {
     CompletableFuture<String> allStarted = new CompletableFuture<>();
     dependenciesByNode.forEach((name, dependencies) -> {
       CompletableFuture<String> start = Objects.requireNonNull(starts.get(name));
-      var unused =
+      var _ =
           CompletableFuture.allOf(
                   dependencies.entrySet().stream()
                       .map(other ->
@@ -58,7 +58,7 @@ public record StartOrder(Nodes nodes, Executor afterPollInterval) {
                       : allStarted.completeExceptionally(
                           failure)); // Its dependents would wait forever.
     });
-    var unused =
+    var _ =
         CompletableFuture.allOf(starts.values().toArray(CompletableFuture<?>[]::new))
             .thenAccept(unused2 -> allStarted.complete("all"));
     return allStarted.thenAccept(unused2 -> {});

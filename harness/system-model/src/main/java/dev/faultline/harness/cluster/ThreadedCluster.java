@@ -305,7 +305,7 @@ public final class ThreadedCluster implements ManagedCluster {
               target.backUp(corruption);
               return target;
             })
-        .thenAccept(unused -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override
@@ -375,7 +375,7 @@ public final class ThreadedCluster implements ManagedCluster {
         node,
         target -> {
           Set<String> faults = faultsAllowingExit.computeIfAbsent(node, unused2 -> new HashSet<>());
-          var unused = allowed ? faults.add(fault) : faults.remove(fault);
+          var _ = allowed ? faults.add(fault) : faults.remove(fault);
           target.setAllowedExit(AllowedExit.during(faults));
         });
   }
@@ -449,7 +449,7 @@ public final class ThreadedCluster implements ManagedCluster {
               action.accept(node);
               return node;
             })
-        .thenAccept(unused -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -506,7 +506,7 @@ public final class ThreadedCluster implements ManagedCluster {
       runOnAllNodes(ClusterNode::shutDown)
           .orTimeout(infrastructure.shutdownTimeout().toSeconds(), TimeUnit.SECONDS)
           .join();
-    } catch (CompletionException unused) {
+    } catch (CompletionException _) {
       // Closing the infrastructure removes the remaining nodes, or reports that it cannot.
     }
     threads.values().forEach(ExecutorService::shutdown);

@@ -112,8 +112,8 @@ public final class TestCommandScheduler {
               runner.list(),
               (all, commands) -> {
                 for (TestCommand command : commands) {
-                  all.computeIfAbsent(command.template(), unused -> new LinkedHashMap<>())
-                      .computeIfAbsent(command, unused -> new ArrayList<>())
+                  all.computeIfAbsent(command.template(), _ -> new LinkedHashMap<>())
+                      .computeIfAbsent(command, _ -> new ArrayList<>())
                       .add(runner);
                 }
                 return all;
@@ -158,7 +158,7 @@ public final class TestCommandScheduler {
                     "did not finish within "
                         + Times.duration(timeoutNanos)
                         + " (--start-timeout)"));
-    return whenIdle().whenComplete((unused, failure) -> timeout.cancel());
+    return whenIdle().whenComplete((_, failure) -> timeout.cancel());
   }
 
   /**
@@ -221,7 +221,7 @@ public final class TestCommandScheduler {
     }
     CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
     scheduler.after(MAX_START_INTERVAL_NANOS, () -> due.complete(null));
-    return due.thenCompose(unused -> runEach(remaining, lastStartNanos, timeoutNanos));
+    return due.thenCompose(_ -> runEach(remaining, lastStartNanos, timeoutNanos));
   }
 
   /**
@@ -237,7 +237,7 @@ public final class TestCommandScheduler {
     rules.enter(Stage.DRAINING);
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
     Scheduler.Timer timeout = scheduler.after(timeoutNanos, () -> inTime.complete(false));
-    var unused = whenIdle().thenAccept(ended -> inTime.complete(true));
+    var _ = whenIdle().thenAccept(ended -> inTime.complete(true));
     return inTime.thenCompose(isInTime -> {
       timeout.cancel();
       if (!isInTime && !isCancelled) {
@@ -262,7 +262,7 @@ public final class TestCommandScheduler {
 
   /** Runs the final commands of a run sequentially. Completes when none is left. */
   public CompletionStage<@Nullable Void> runFinalCommands() {
-    return startOne() ? whenIdle().thenCompose(unused -> runFinalCommands()) : whenIdle();
+    return startOne() ? whenIdle().thenCompose(_ -> runFinalCommands()) : whenIdle();
   }
 
   /** Stops all running commands, and starts no more. */
@@ -312,7 +312,7 @@ public final class TestCommandScheduler {
             runner.start(
                 command, Map.of("FAULTLINE_SEED", Long.toString(random.nextLong() >>> 1))));
     running.add(execution);
-    var unused =
+    var _ =
         execution
             .process
             .onExit()

@@ -52,7 +52,7 @@ public record ComposeSecrets(Map<String, String> variables, List<String> content
             contents.add(new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8));
           }
         }
-      } catch (UserError unused) {
+      } catch (UserError _) {
         // No service uses this secret, or loading the file would have failed.
       }
     }

@@ -51,7 +51,7 @@ final class ComposeValues {
   static double parseNumber(YamlNode value) {
     try {
       return Double.parseDouble(requireScalar(value).value());
-    } catch (NumberFormatException unused) {
+    } catch (NumberFormatException _) {
       throw value.error("'" + requireScalar(value).value() + "' is not a number");
     }
   }

@@ -55,8 +55,7 @@ record Database(int defaultPort, String library, String url, String password) {
     Optional<String> user =
         mysql
             .get("USER")
-            .filter(
-                unused -> mysql.get("PASSWORD").isPresent() && mysql.get("DATABASE").isPresent());
+            .filter(_ -> mysql.get("PASSWORD").isPresent() && mysql.get("DATABASE").isPresent());
     return Optional.of(
         new Database(
             3306,

@@ -62,7 +62,7 @@ public final class HealthRecheck {
     if (!isRunning && ageNanos >= PAUSE.toNanos()) {
       isRunning = true;
       int startedIn = generation;
-      var unused =
+      var _ =
           check
               .get()
               .whenComplete((passed, failure) -> finish(startedIn, failure == null && passed));

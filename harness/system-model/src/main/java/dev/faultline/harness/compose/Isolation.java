@@ -65,7 +65,7 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
   private static boolean isSpecialFile(Path path) {
     try {
       return Files.readAttributes(path, BasicFileAttributes.class).isOther();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false;
     }
   }

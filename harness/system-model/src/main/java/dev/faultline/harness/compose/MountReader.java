@@ -231,7 +231,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   private static Path resolveSymlinks(Path path) {
     try {
       return path.toRealPath();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       Path parent = path.getParent();
       return parent == null ? path : resolveSymlinks(parent).resolve(parent.relativize(path));
     }

@@ -61,7 +61,7 @@ public record ProjectOutline(
   /** Examines {@code file}. {@code images} returns the image of a service, if it is available. */
   public static ProjectOutline of(
       ComposeFile file, Function<Service, Optional<UnpackedImage>> images) {
-    List<String> nodes = file.nodes(unused -> false);
+    List<String> nodes = file.nodes(_ -> false);
     List<Candidate> candidates = new ArrayList<>();
     boolean hasWorkload = file.hasClientConfig();
     for (ServiceGroup group : file.groups()) {
@@ -73,8 +73,7 @@ public record ProjectOutline(
       hasWorkload |=
           service.mountsTestCommands()
               || image
-                  .filter(
-                      each -> new UnpackedServiceImages(unused -> each).hasTestCommands(service))
+                  .filter(each -> new UnpackedServiceImages(_ -> each).hasTestCommands(service))
                   .isPresent();
       if (nodes.contains(service.name())) {
         candidates.add(

@@ -190,7 +190,7 @@ final class ServiceDefinitions {
     if (isEnvFile || mapping.text("type").filter(type -> type.value().equals("bind")).isPresent()) {
       entries.computeIfPresent(
           isEnvFile ? "path" : "source",
-          (unused, path) ->
+          (_, path) ->
               new Entry(
                   path.location(), absolute.apply(ComposeValues.requireScalar(path.value()))));
     }

@@ -146,7 +146,7 @@ record ServiceReader(
   static List<YamlNode> items(Optional<YamlNode> value) {
     return value.isEmpty()
         ? List.of()
-        : value.get() instanceof YamlNode.Items(String unused, List<YamlNode> items)
+        : value.get() instanceof YamlNode.Items(String _, List<YamlNode> items)
             ? items
             : List.of(value.get());
   }

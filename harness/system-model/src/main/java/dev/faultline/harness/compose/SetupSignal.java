@@ -73,7 +73,7 @@ public enum SetupSignal {
         }
       }
       return false;
-    } catch (IOException | UncheckedIOException unused) {
+    } catch (IOException | UncheckedIOException _) {
       return false;
     }
   }

@@ -19,7 +19,7 @@ final class Directory {
 
     /** Returns the directory that has this name. */
     Directory directory() {
-      return parent.children.computeIfAbsent(name, unused -> new Directory(this, name));
+      return parent.children.computeIfAbsent(name, _ -> new Directory(this, name));
     }
 
     /** Removes the directory that has this name from its parent, and returns it if it is known. */

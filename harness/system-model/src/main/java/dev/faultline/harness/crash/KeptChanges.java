@@ -21,14 +21,14 @@ final class KeptChanges {
   KeptChanges(List<NameChange> log, Predicate<NameChange> isSelected) {
     for (NameChange change : log) {
       if (isSelected.test(change)) {
-        var unused = add(change);
+        var _ = add(change);
         continue;
       }
       if (change.hasDurableTarget) {
-        var unused = addProviders(change.entries.getLast().parent(), change.sequence);
+        var _ = addProviders(change.entries.getLast().parent(), change.sequence);
       }
       for (Object provided : change.provides) {
-        providers.computeIfAbsent(provided, unused -> new ArrayDeque<>()).add(change);
+        providers.computeIfAbsent(provided, _ -> new ArrayDeque<>()).add(change);
       }
     }
   }

@@ -105,7 +105,7 @@ final class MappedPages {
       }
     }
     if (from % BLOCK_BYTES != 0 && isBlockMapped(first)) {
-      byte[] merged = snapshot.computeIfAbsent(first, unused -> new byte[BLOCK_BYTES]);
+      byte[] merged = snapshot.computeIfAbsent(first, _ -> new byte[BLOCK_BYTES]);
       System.arraycopy(older, 0, merged, 0, (int) (from % BLOCK_BYTES));
     }
   }

@@ -82,7 +82,7 @@ final class NameRollback {
       if (exists(entry)) {
         FileTree.delete(entry.path());
       }
-      var unused = entry.detach();
+      var _ = entry.detach();
     }
   }
 

@@ -374,7 +374,7 @@ final class UnsyncedEntries {
       addExposure(CrashState.BTRFS_NAMES, BTRFS, change -> change.isDurableOn(EXT4, journal));
       addExposure(CrashState.POSIX_NAMES, POSIX, change -> change.syncedOn.contains(BTRFS));
     }
-    return exposure;
+    return Collections.unmodifiableMap(exposure);
   }
 
   private void addExposure(CrashState state, FileSystemType type, Predicate<NameChange> isSpecial) {

@@ -36,7 +36,7 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
               }
             },
             executor)
-        .whenCompleteAsync((unused, unused2) -> {}, scheduler::post);
+        .whenCompleteAsync((_, unused2) -> {}, scheduler::post);
   }
 
   /**
@@ -50,13 +50,13 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
         .thenCompose(resource -> {
           CompletionStage<T> result = CompletableFuture.completedFuture(resource).thenCompose(use);
           return result
-              .handle((unused, unused2) ->
+              .handle((_, unused2) ->
                   call(() -> {
                     closer.close(resource);
                     return resource;
                   }))
               .thenCompose(closed -> closed)
-              .thenCompose(unused -> result);
+              .thenCompose(_ -> result);
         });
   }
 }

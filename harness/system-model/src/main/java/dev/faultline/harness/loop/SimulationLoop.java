@@ -184,7 +184,7 @@ public class SimulationLoop implements Runnable {
   private boolean awaitCompletion(Duration timeout) {
     try {
       return Uninterruptibles.getUninterruptibly(completion, timeout);
-    } catch (TimeoutException unused) {
+    } catch (TimeoutException _) {
       return false;
     } catch (ExecutionException e) {
       Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));

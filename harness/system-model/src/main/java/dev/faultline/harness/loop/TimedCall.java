@@ -78,7 +78,7 @@ public final class TimedCall<T> {
       String timeoutMessage,
       Supplier<CompletionStage<T>> call,
       Callback<T> callback) {
-    start(scheduler, timeout, timeoutMessage, call, callback, unused -> {});
+    start(scheduler, timeout, timeoutMessage, call, callback, _ -> {});
   }
 
   /**

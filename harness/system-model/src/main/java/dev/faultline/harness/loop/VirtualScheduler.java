@@ -60,7 +60,7 @@ public final class VirtualScheduler implements Scheduler {
   @Override
   public void post(Runnable task) {
     if (Thread.currentThread() == loopThread) {
-      var unused = at(nowNanos, task);
+      var _ = at(nowNanos, task);
     } else {
       rejectAbandonedThread();
       posted.add(task);

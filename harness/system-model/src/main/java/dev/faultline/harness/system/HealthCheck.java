@@ -80,7 +80,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
               }
               return true;
             })
-        .thenAccept(unused -> {});
+        .thenAccept(_ -> {});
   }
 
   /**
@@ -120,7 +120,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
     long sentNanos = System.nanoTime();
     connection.getOutputStream().write(request(address, payloadBytes));
     if (path == null) {
-      var unused = connection.getInputStream().read();
+      var _ = connection.getInputStream().read();
       return new Response("", System.nanoTime() - sentNanos);
     }
     // A status line is short and normally arrives at once. One that arrives byte by byte is treated

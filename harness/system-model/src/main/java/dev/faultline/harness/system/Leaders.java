@@ -101,7 +101,7 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
   @Override
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
     return pendingQueries
-        .compute(node, (unused, last) -> last != null && !last.isDone() ? last : queryStatus(node))
+        .compute(node, (_, last) -> last != null && !last.isDone() ? last : queryStatus(node))
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -57,7 +57,7 @@ record LogDriverAdapter(LogDriver driver, Duration timeout)
     return switch (step) {
       case LogOperation.Send send ->
           LogOperation.sendResult(send, logs.send(send.log(), send.message()));
-      case LogOperation.Poll unused -> {
+      case LogOperation.Poll _ -> {
         SortedMap<String, List<Json>> polled = new TreeMap<>();
         for (LogDriver.Message message : logs.poll()) {
           polled

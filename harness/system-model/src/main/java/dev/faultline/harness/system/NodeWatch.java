@@ -9,7 +9,7 @@ package dev.faultline.harness.system;
 public interface NodeWatch {
 
   /** A listener that ignores all events. Events are not even created for it. */
-  NodeWatch NONE = unused -> {};
+  NodeWatch NONE = _ -> {};
 
   /** Receives the next event. */
   void onEvent(NodeEvent event);

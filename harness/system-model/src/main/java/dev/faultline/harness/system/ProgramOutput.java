@@ -91,7 +91,7 @@ public record ProgramOutput(Path directory) {
           directory.resolve(commandAssertionFileName(executionNumber)),
           new byte[] {'\n'},
           StandardOpenOption.APPEND);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The command made no assertions, or the file belongs to a container's user.
     }
   }

@@ -102,7 +102,7 @@ record QueueDriverAdapter(QueueDriver driver, Duration timeout)
       for (Message message : messages) {
         queues.confirm(message);
       }
-    } catch (Exception unused) {
+    } catch (Exception _) {
       // The message will be redelivered.
     }
   }

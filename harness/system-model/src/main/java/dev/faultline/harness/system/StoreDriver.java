@@ -59,7 +59,7 @@ public interface StoreDriver extends SystemDriver {
 
     @Override
     default void write(String key, String text) throws Exception {
-      while (!update(List.of(key), unused -> Map.of(key, text))) {
+      while (!update(List.of(key), _ -> Map.of(key, text))) {
         // Retry after a conflict with another client.
       }
     }

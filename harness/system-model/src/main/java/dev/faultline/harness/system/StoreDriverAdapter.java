@@ -130,7 +130,7 @@ final class StoreDriverAdapter implements BlockingClients.Adapter<StoreDriverAda
           store.update(
               List.of(key),
               found -> {
-                texts.compute(key, (unused, earlier) -> found.get(key));
+                texts.compute(key, (_, earlier) -> found.get(key));
                 return Collections.emptyMap();
               });
       if (!done) {

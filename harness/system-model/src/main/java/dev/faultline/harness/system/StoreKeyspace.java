@@ -30,7 +30,7 @@ record StoreKeyspace(StoreDriver driver, String prefix) implements Keyspace {
     NodeFailover.tryEach(
         endpoints,
         "could not remove the keys under " + prefix,
-        (unused, node) -> driver.remove(prefix, node));
+        (_, node) -> driver.remove(prefix, node));
   }
 
   /**

@@ -59,7 +59,7 @@ final class StoreLocks {
       KeyExecutor keyExecutor,
       BlockingClients.Gate gate)
       throws Exception {
-    if (operation instanceof LockOperation.Grant(String unused, long ttlSeconds)) {
+    if (operation instanceof LockOperation.Grant(String _, long ttlSeconds)) {
       GrantedLease granted = grantLease(node, ttlSeconds);
       long leaseId = lastLeaseId.incrementAndGet();
       leases.put(leaseId, granted);
@@ -69,13 +69,13 @@ final class StoreLocks {
     gate.pass();
     return switch (operation) {
       case LockOperation.Grant unused -> throw new AssertionError(unused);
-      case LockOperation.Renew(String unused, long lease) ->
+      case LockOperation.Renew(String _, long lease) ->
           leaseById(lease).lease().renew()
               ? new Outcome.Ok(Json.of(leaseById(lease).ttlSeconds()), null)
               : definiteFailure(LockOperation.LEASE_ENDED, "the lease is over");
-      case LockOperation.Acquire(String key, long lease, boolean unused) ->
+      case LockOperation.Acquire(String key, long lease, boolean _) ->
           acquire(leaseById(lease), key);
-      case LockOperation.FencedAcquire(String key, long lease, boolean unused) ->
+      case LockOperation.FencedAcquire(String key, long lease, boolean _) ->
           acquire(leaseById(lease), key);
       case LockOperation.Release(String key, Ownership held) -> release(key, held);
       case LockOperation.Campaign(String key, long lease) ->
@@ -132,7 +132,7 @@ final class StoreLocks {
   private Outcome campaign(GrantedLease granted, String key, KeyExecutor keyExecutor)
       throws Exception {
     Outcome acquired = acquire(granted, key);
-    if (!(acquired instanceof Outcome.Ok(Json.Int(long token), var unused))) {
+    if (!(acquired instanceof Outcome.Ok(Json.Int(long token), var _))) {
       return acquired;
     }
     Outcome proclaimed = keyExecutor.perform(new WriteProclamation(key, token, 0));
@@ -143,7 +143,7 @@ final class StoreLocks {
 
   /** Extracts the leader's token and proclaimed value from a read of the election's key. */
   private static Outcome toObserveOutcome(Outcome listReadOutcome) {
-    return listReadOutcome instanceof Outcome.Ok(Json.Array(List<Json> steps), var unused)
+    return listReadOutcome instanceof Outcome.Ok(Json.Array(List<Json> steps), var _)
             && steps.getFirst() instanceof Json.Array(List<Json> step)
         ? new Outcome.Ok(step.getLast().equals(Json.array()) ? Json.NULL : step.getLast(), null)
         : listReadOutcome;

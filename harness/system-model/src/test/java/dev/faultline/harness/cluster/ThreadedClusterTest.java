@@ -108,7 +108,7 @@ class ThreadedClusterTest {
   /** Another fault may have stopped it, and without it the others may never agree. */
   @Test
   void aNodeWhoseRemovalIsUndecidedGoesOnWhenItIsWantedAgain() {
-    var unused = cluster.leave("n1");
+    var _ = cluster.leave("n1");
     assertThat(removalIsAskedFor).succeedsWithin(SOON);
     var unused2 = cluster.join("n1");
     assertThat(cluster.start("n1")).succeedsWithin(SOON);

@@ -86,14 +86,14 @@ class TestCommandSchedulerTest {
             .thenCompose(composer ->
                 composer
                     .prepare(Duration.ofSeconds(5).toNanos())
-                    .thenCompose(unused -> {
+                    .thenCompose(_ -> {
                       composer.startDrivers();
                       CompletableFuture<String> over = new CompletableFuture<>();
                       scheduler.after(Duration.ofSeconds(10).toNanos(), () -> over.complete(""));
                       return over;
                     })
-                    .thenCompose(unused -> composer.endDrivers(Duration.ofSeconds(5).toNanos()))
-                    .thenCompose(unused -> composer.runFinalCommands()));
+                    .thenCompose(_ -> composer.endDrivers(Duration.ofSeconds(5).toNanos()))
+                    .thenCompose(_ -> composer.runFinalCommands()));
     scheduler.runFor(Duration.ofMinutes(1));
     assertThat(run.toCompletableFuture()).isCompleted();
     return List.copyOf(told);

@@ -201,11 +201,10 @@ class RealFileSystemsIT {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       boolean restarts = attempt % ATTEMPTS_PER_RESTART == 0 || usedChoices == 0;
       long[] choices = restarts ? random.longs(CHOICES).toArray() : best.clone();
-      while (!restarts) {
-        choices[random.nextInt(usedChoices)] = random.nextLong();
-        if (random.nextBoolean()) {
-          break;
-        }
+      if (!restarts) {
+        do {
+          choices[random.nextInt(usedChoices)] = random.nextLong();
+        } while (!random.nextBoolean());
       }
       int[] used = {0};
       RandomGenerator script = () -> choices[used[0]++ % CHOICES];

@@ -55,12 +55,11 @@ class SystemDriverTest {
   void aDriverThatKnowsAddressesOnlyIsGivenThem() {
     List<Map<String, InetSocketAddress>> given = new ArrayList<>();
     SystemDriver driver =
-        (endpoints, unused) -> {
+        (endpoints, _) -> {
           given.add(endpoints);
           return new Calls(Map.of());
         };
-    var unused =
-        driver.clientsOf(Map.of("n1", new ClientEndpoint.Address(Nodes.at(4001))), TIMEOUT);
+    var _ = driver.clientsOf(Map.of("n1", new ClientEndpoint.Address(Nodes.at(4001))), TIMEOUT);
     assertThat(given).containsExactly(Map.of("n1", Nodes.at(4001)));
 
     assertThatThrownBy(

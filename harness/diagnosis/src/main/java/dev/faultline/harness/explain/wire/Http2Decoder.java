@@ -111,7 +111,7 @@ final class Http2Decoder extends WireDecoder {
     Http2Headers headers;
     try {
       headers = hpack.decodeHeaders(stream, Unpooled.wrappedBuffer(headerBlock));
-    } catch (Http2Exception unused) {
+    } catch (Http2Exception _) {
       return false;
     }
     headerBlock = new byte[0];

@@ -78,7 +78,7 @@ public final class MessageDecoders {
           .emittingSingleLine(true)
           .printToString(UnknownFieldSet.parseFrom(message))
           .strip();
-    } catch (InvalidProtocolBufferException unused) {
+    } catch (InvalidProtocolBufferException _) {
       return ByteText.of(message); // It may be compressed.
     }
   }

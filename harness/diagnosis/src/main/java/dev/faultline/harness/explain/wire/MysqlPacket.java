@@ -66,7 +66,7 @@ record MysqlPacket(int sequence, ByteBuffer body, int end) {
   }
 
   void skip(long count) {
-    var unused = readBytes(count);
+    var _ = readBytes(count);
   }
 
   String readRest() {

@@ -69,7 +69,7 @@ final class MysqlReplyDecoder extends WireDecoder {
           replyOffsets.size(),
           last.type() == ERR ? "error" : "reply",
           describe(last.type() == ERR ? last : first, rows));
-    } catch (BufferUnderflowException unused) {
+    } catch (BufferUnderflowException _) {
       return false;
     }
     position = last.end();

@@ -83,7 +83,7 @@ final class MysqlRequestDecoder extends WireDecoder {
       } else if (exchange == 0) {
         addMessageUpTo(packet.end(), exchange, "Startup", "Startup: login");
       }
-    } catch (BufferUnderflowException unused) {
+    } catch (BufferUnderflowException _) {
       return false;
     }
     position = packet.end();

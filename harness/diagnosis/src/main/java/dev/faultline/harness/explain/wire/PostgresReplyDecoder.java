@@ -40,7 +40,7 @@ final class PostgresReplyDecoder extends WireDecoder {
     }
     try {
       decodeReply(frame);
-    } catch (BufferUnderflowException unused) {
+    } catch (BufferUnderflowException _) {
       return false;
     }
     position = frame.end();

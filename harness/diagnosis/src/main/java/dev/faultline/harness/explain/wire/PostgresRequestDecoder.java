@@ -47,7 +47,7 @@ final class PostgresRequestDecoder extends WireDecoder {
       if (frame == null || !(hasStarted ? decodeRequest(frame) : decodeStartup(frame))) {
         return false;
       }
-    } catch (BufferUnderflowException unused) {
+    } catch (BufferUnderflowException _) {
       return false;
     }
     position = frame.end();

@@ -50,8 +50,7 @@ public final class AssertionPoller {
   public void begin() {
     if (!assertionFilesByProgram.isEmpty() && !isStopped) {
       lastPoll = poll();
-      lastPoll.whenComplete(
-          (unused, unused2) -> log.scheduler().after(intervalNanos(), this::begin));
+      lastPoll.whenComplete((_, unused2) -> log.scheduler().after(intervalNanos(), this::begin));
     }
   }
 
@@ -64,9 +63,9 @@ public final class AssertionPoller {
     return assertionFilesByProgram.isEmpty()
         ? lastPoll
         : lastPoll
-            .handle((unused, unused2) -> poll())
+            .handle((_, unused2) -> poll())
             .thenCompose(last -> last)
-            .exceptionally(unused -> null);
+            .exceptionally(_ -> null);
   }
 
   private long intervalNanos() {

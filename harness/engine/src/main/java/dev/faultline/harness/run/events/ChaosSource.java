@@ -85,7 +85,7 @@ public final class ChaosSource implements AutoCloseable {
   public static List<String> addTo(RunDirectory directory, Scenario scenario) throws IOException {
     List<Path> files = new ArrayList<>();
     scenario.chaos().file().ifPresent(files::add);
-    scenario.chaos().command().ifPresent(unused -> files.add(output(directory)));
+    scenario.chaos().command().ifPresent(_ -> files.add(output(directory)));
     return files.isEmpty() || !Files.exists(directory.historyNdjson())
         ? List.of()
         : add(directory, scenario, files);
@@ -112,7 +112,7 @@ public final class ChaosSource implements AutoCloseable {
   private static ChaosLog readCollectingErrors(Path file, Map<String, String> nodeAliases) {
     try {
       return ChaosLog.read(file, nodeAliases);
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       return new ChaosLog(List.of(), List.of(TextFile.notFoundMessage(file)));
     } catch (IOException e) {
       return new ChaosLog(List.of(), List.of(file + " cannot be read: " + e.getMessage()));

@@ -27,6 +27,7 @@ import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.PartitionShape;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -227,7 +228,7 @@ public final class FaultReporter implements FaultLog {
       others.addAll(scope.nodes());
       others.removeAll(fault.targets());
     }
-    return others;
+    return Collections.unmodifiableList(others);
   }
 
   private FaultAttributes attributes(FaultRecord record) {

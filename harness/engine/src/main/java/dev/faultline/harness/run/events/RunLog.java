@@ -54,7 +54,7 @@ public final class RunLog {
   /** Passes all further events of the record class {@code type} to {@code view}. */
   public <E extends Record & RunEvent> void on(Class<E> type, Consumer<E> view) {
     viewsByType
-        .computeIfAbsent(type, unused -> new ArrayList<>())
+        .computeIfAbsent(type, _ -> new ArrayList<>())
         .add(event -> view.accept(type.cast(event)));
   }
 

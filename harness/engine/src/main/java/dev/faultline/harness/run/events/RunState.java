@@ -38,7 +38,7 @@ public final class RunState {
 
   void apply(long timeNanos, RunEvent event) {
     switch (event) {
-      case MainPhaseBegan unused -> mainStartNanos = timeNanos;
+      case MainPhaseBegan _ -> mainStartNanos = timeNanos;
       case FaultStarted fault -> activeFaults.put(fault.id(), fault.label());
       case FaultStopped fault -> activeFaults.remove(fault.id());
       case FaultFailed next ->
@@ -51,9 +51,9 @@ public final class RunState {
       case Crashed crash -> crashed.add(crash.exit().node());
       case Refused refusal when damaged.contains(refusal.exit().node()) ->
           refused.add(refusal.exit().node());
-      case Recovered unused -> hasRecovered = true;
-      case Stopped unused -> isStopped = true;
-      case Ended unused -> hasEnded = true;
+      case Recovered _ -> hasRecovered = true;
+      case Stopped _ -> isStopped = true;
+      case Ended _ -> hasEnded = true;
       default -> {
         // Only other views need the event.
       }

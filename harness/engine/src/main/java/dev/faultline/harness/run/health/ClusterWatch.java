@@ -108,7 +108,7 @@ public final class ClusterWatch {
         status.state().role().map(role -> role.name().toLowerCase(Locale.ROOT)).orElse(""),
         status.term(),
         status.commitIndex(),
-        Optional.of(status.appliedIndex()).filter(unused -> status.reportsAppliedIndex()),
+        Optional.of(status.appliedIndex()).filter(_ -> status.reportsAppliedIndex()),
         status.state().applied().isPresent());
   }
 
@@ -142,11 +142,11 @@ public final class ClusterWatch {
       CompletionStage<A> response =
           TimedCall.withTimeout(scheduler, timeout, description + node, () -> query.apply(node));
       done =
-          done.thenCompose(unused ->
+          done.thenCompose(_ ->
               response.handle((value, error) ->
                   error == null ? all.values.put(node, value) : all.errors.put(node, error)));
     }
-    return done.thenApply(unused -> all);
+    return done.thenApply(_ -> all);
   }
 
   /**
@@ -178,7 +178,7 @@ public final class ClusterWatch {
           }
           return scheduler
               .delay(POLL_INTERVAL)
-              .thenCompose(unused -> until(poll, isOverdue, unmetCondition));
+              .thenCompose(_ -> until(poll, isOverdue, unmetCondition));
         });
   }
 
@@ -255,7 +255,7 @@ public final class ClusterWatch {
       return;
     }
     pollStatus()
-        .whenComplete((view, unused) -> {
+        .whenComplete((view, _) -> {
           if (watching) {
             log.append(new Polled(view));
             view.answers().forEach(status -> detectStepDown(status, log));

@@ -49,7 +49,7 @@ public record LogTail(String location, Optional<String> cause, List<String> tail
           ByteSource.concat(log.slice(0, MAX_BYTES), log.slice(end, MAX_BYTES))
               .asCharSource(StandardCharsets.ISO_8859_1)
               .readLines());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return of(directory.toString(), List.of());
     }
   }

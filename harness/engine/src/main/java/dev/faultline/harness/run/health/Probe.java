@@ -26,12 +26,12 @@ final class Probe {
     return clients
         .open(node)
         .thenCompose(
-            client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()));
+            client -> client.invoke(operation).whenComplete((_, unused2) -> client.close()));
   }
 
   static Reply reply(String node, Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Ok unused -> Reply.of(node, EventType.OK, null);
+      case Outcome.Ok _ -> Reply.of(node, EventType.OK, null);
       case Outcome.Fail(OperationError error) -> Reply.of(node, EventType.FAIL, error);
       case Outcome.Info(OperationError error) -> Reply.of(node, EventType.INFO, error);
     };
@@ -60,6 +60,6 @@ final class Probe {
                     scheduler, left, "diagnosing the driver", () -> clients.diagnose(node, probe));
           });
     }
-    return result.exceptionally(unused -> Optional.empty());
+    return result.exceptionally(_ -> Optional.empty());
   }
 }

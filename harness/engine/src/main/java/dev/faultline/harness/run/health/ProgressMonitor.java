@@ -199,7 +199,7 @@ public final class ProgressMonitor {
         nemesis
             .healthyMajority()
             .filter(each -> members.mayBeQuorum(each.nodes(), each.unreachable()));
-    recordMajority(healthy.filter(unused -> log.state().excuse().isEmpty()), now);
+    recordMajority(healthy.filter(_ -> log.state().excuse().isEmpty()), now);
     ProgressView view = log.liveness().progress();
     if (view.hasFailed(now)) {
       end();
@@ -255,7 +255,7 @@ public final class ProgressMonitor {
   }
 
   private void diagnoseAndStop(List<String> suspects) {
-    var unused =
+    var _ =
         Probe.diagnose(scheduler, clients, suspects, nextWrite())
             .thenAccept(error -> {
               if (!isStopped) {
@@ -280,7 +280,7 @@ public final class ProgressMonitor {
         settings.probeTimeout(),
         "no response within ",
         () -> Probe.invoke(clients, node, write),
-        (outcome, unused) -> {
+        (outcome, _) -> {
           record(
               new WaitFact.ProgressProbe(
                   outcome == null ? Probe.unanswered(node, "") : Probe.reply(node, outcome)));

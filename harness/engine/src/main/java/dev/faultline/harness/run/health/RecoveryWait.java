@@ -178,7 +178,7 @@ public final class RecoveryWait {
             timeout.plus(healthInterval),
             () -> watch.pollRoles(cluster.roles().supporting(), damaged),
             WaitFact.Readiness::new)
-        .thenCompose(unused -> {
+        .thenCompose(_ -> {
           CompletionStage<?> recovered =
               reportsStatus()
                   ? untilCaughtUp(timeout)
@@ -212,7 +212,7 @@ public final class RecoveryWait {
     List<String> suspects = view.driverSuspects(scheduler.nowNanos());
     return Probe.diagnose(scheduler, clients().factory(), suspects, nextProbe())
         .thenAccept(error -> error.map(WaitFact.ClientError::new).ifPresent(log::record))
-        .thenCompose(unused -> CompletableFuture.failedFuture(failure));
+        .thenCompose(_ -> CompletableFuture.failedFuture(failure));
   }
 
   /** Stops requiring that followers apply what was committed. */

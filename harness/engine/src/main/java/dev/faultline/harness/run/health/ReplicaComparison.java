@@ -127,7 +127,7 @@ public final class ReplicaComparison {
     for (String node : List.copyOf(nodes)) {
       reads =
           reads
-              .thenCompose(unused -> read(node, ReadReplica.NEWEST))
+              .thenCompose(_ -> read(node, ReadReplica.NEWEST))
               .thenAccept(copy -> {
                 if (copy.isEmpty()) {
                   nodes.remove(node);
@@ -138,7 +138,7 @@ public final class ReplicaComparison {
                 }
               });
     }
-    return reads.thenApply(unused -> round);
+    return reads.thenApply(_ -> round);
   }
 
   private CompletionStage<ReplicaReport> concludeOrStartNextRound(ReplicaReport report) {
@@ -151,7 +151,7 @@ public final class ReplicaComparison {
     if (report.largestAgreeingGroup() == nodes.size() || rounds.size() == MAX_ROUNDS) {
       return CompletableFuture.completedFuture(report);
     }
-    return scheduler.delay(ROUND_INTERVAL).thenCompose(unused -> compare());
+    return scheduler.delay(ROUND_INTERVAL).thenCompose(_ -> compare());
   }
 
   private CompletionStage<Divergence> locateDivergence(Conflict conflict) {

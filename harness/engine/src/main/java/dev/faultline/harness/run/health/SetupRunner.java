@@ -107,8 +107,7 @@ public record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWa
           Duration next = Comparators.min(retryDelay.multipliedBy(2), MAX_RETRY_DELAY);
           return scheduler
               .delay(retryDelay)
-              .thenCompose(
-                  unused -> runWithRetries(step, node, isCancelled, attemptNumber + 1, next));
+              .thenCompose(_ -> runWithRetries(step, node, isCancelled, attemptNumber + 1, next));
         });
   }
 

@@ -111,15 +111,15 @@ public record StagedStart(
     for (StartStage stage : stages) {
       CompletableFuture<?> ready =
           allOf(stage.after().stream().map(role -> Objects.requireNonNull(byRole.get(role))))
-              .thenCompose(unused -> run(stage));
-      var unused =
+              .thenCompose(_ -> run(stage));
+      var _ =
           ready.exceptionally(failure -> {
             result.completeExceptionally(failure);
             return null;
           });
       byRole.put(stage.role(), ready);
     }
-    var unused = allOf(byRole.values().stream()).thenRun(() -> result.complete(true));
+    var _ = allOf(byRole.values().stream()).thenRun(() -> result.complete(true));
     return result;
   }
 
@@ -131,17 +131,17 @@ public record StagedStart(
     SetupRunner setup = new SetupRunner(scheduler, cluster, watch);
     CompletionStage<?> done =
         start(stage)
-            .thenCompose(unused ->
-                mapFailureToStageTimeout(stage, setup.untilUp(stage.nodes(), readyTimeout)));
+            .thenCompose(
+                _ -> mapFailureToStageTimeout(stage, setup.untilUp(stage.nodes(), readyTimeout)));
     for (SetupStep step : stage.setup()) {
       for (String node : step.nodes()) {
-        done = done.thenCompose(unused -> setup.run(step, node, () -> false));
+        done = done.thenCompose(_ -> setup.run(step, node, () -> false));
       }
     }
     List<Role> roles =
         cluster.roles().named().stream().filter(role -> role.name().equals(stage.role())).toList();
     return done.thenCompose(
-        unused -> mapFailureToStageTimeout(stage, watch.untilReady(roles, readyTimeout)));
+        _ -> mapFailureToStageTimeout(stage, watch.untilReady(roles, readyTimeout)));
   }
 
   /** Without roles, the cluster starts everything itself, including services that are not nodes. */

@@ -104,7 +104,7 @@ public final class Supervisor {
 
     void setExitAllowed(boolean allowed) {
       isExitAllowed = allowed;
-      var unused = cluster.setExitAllowed(node, ALLOWED_EXIT_REASON, allowed);
+      var _ = cluster.setExitAllowed(node, ALLOWED_EXIT_REASON, allowed);
     }
 
     private boolean isLatestRestartAndStillWatched() {
@@ -119,7 +119,7 @@ public final class Supervisor {
       if (!isLatestRestartAndStillWatched()) {
         return;
       }
-      var unused =
+      var _ =
           TimedCall.withTimeout(
                   log.scheduler(),
                   QUERY_TIMEOUT,
@@ -169,7 +169,7 @@ public final class Supervisor {
         unexplainedExits += active.byId().isEmpty() ? 1 : 0;
         setExitAllowed(unexplainedExits < MAX_UNEXPLAINED_EXITS);
         log.announce(node + " exited while it was starting, and is started again");
-        var unused = cluster.start(node);
+        var _ = cluster.start(node);
       }
       return false;
     }

@@ -58,14 +58,13 @@ record ClientProgramPhase(
             launcher -> {
               ProgramPool pool = createPool(program.get(), cluster, launcher);
               return start(pool, cluster, launcher.log())
-                  .thenCompose(unused -> {
+                  .thenCompose(_ -> {
                     var unused2 =
                         pool.fatalError()
                             .thenAccept(error -> interruptions.abort(Cause.CLIENT, error));
                     return body.apply(request.system().withDriver(new ProgramDriver(pool)));
                   })
-                  .whenCompleteAsync(
-                      (unused, failure) -> pool.close(), environment.scheduler()::post);
+                  .whenCompleteAsync((_, failure) -> pool.close(), environment.scheduler()::post);
             },
             ClientLauncher::close);
   }
@@ -121,7 +120,7 @@ record ClientProgramPhase(
               .read();
       return LogTail.of(log.toString(), tail.lines().filter(line -> !line.isBlank()).toList())
           .last(LOG_LINES);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of();
     }
   }

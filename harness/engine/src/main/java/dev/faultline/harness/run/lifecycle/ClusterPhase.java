@@ -116,10 +116,10 @@ public final class ClusterPhase {
    */
   public CompletionStage<ClusterPhase> execute() {
     return CompletableFuture.completedFuture(null)
-        .thenComposeAsync(unused -> start(), environment.scheduler()::post)
+        .thenComposeAsync(_ -> start(), environment.scheduler()::post)
         .thenCompose(cluster ->
             environment.blocking().using(() -> cluster, this::awaitSetupAndRun, this::close))
-        .thenApply(unused -> this);
+        .thenApply(_ -> this);
   }
 
   /** Returns what the run has recorded beside its history. */
@@ -167,7 +167,7 @@ public final class ClusterPhase {
   private CompletionStage<Void> awaitSetupAndRun(ManagedCluster cluster) {
     return new SetupWait(environment, request.scenario().startTimeout(), listener, interruptions)
         .await(request.system(), cluster)
-        .thenCompose(unused -> versionOf(cluster))
+        .thenCompose(_ -> versionOf(cluster))
         .thenCompose(version -> {
           systemVersion = version;
           return new ClientProgramPhase(request, environment, listener, interruptions)
@@ -231,7 +231,7 @@ public final class ClusterPhase {
   private CompletionStage<Optional<String>> versionOf(ManagedCluster cluster) {
     return TimedCall.withTimeout(
             environment.scheduler(), VERSION_TIMEOUT, "the version", cluster::version)
-        .exceptionally(unused -> Optional.empty());
+        .exceptionally(_ -> Optional.empty());
   }
 
   private CompletionStage<Void> runLifecycle(
@@ -264,7 +264,7 @@ public final class ClusterPhase {
       pollMetrics(metrics, cluster, clock, finished);
     }
     return finished.runAfterBoth(
-        finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
+        finished.handle((_, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
         () -> health = environment.health());
   }
 
@@ -416,7 +416,7 @@ public final class ClusterPhase {
       MetricsCollector collector, ManagedCluster cluster, Scheduler clock, Future<?> finished) {
     if (!finished.isDone()) {
       for (String node : cluster.nodes()) {
-        var unused =
+        var _ =
             cluster
                 .metrics(node, METRICS_TIMEOUT)
                 .thenAccept(text -> collector.recordScrape(clock.nowNanos(), node, text));

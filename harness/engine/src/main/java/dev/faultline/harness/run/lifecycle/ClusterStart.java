@@ -79,12 +79,12 @@ public record ClusterStart(
         .call(() -> {
           try {
             cluster.close();
-          } catch (IOException unused) {
+          } catch (IOException _) {
             // The next run removes the leftovers. This error must not hide why the start failed.
           }
           return cluster;
         })
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             failure.portTaken && attemptNumber < MAX_ATTEMPTS
                 ? createAndStartCluster(attemptNumber + 1)
                 : CompletableFuture.failedFuture(
@@ -116,12 +116,12 @@ public record ClusterStart(
             ? TimedCall.withTimeout(
                 scheduler, overallTimeout(), "starting the nodes", cluster::startAll)
             : staged.run(stages);
-    CompletionStage<?> ready = started.thenCompose(unused -> awaitReady(cluster, watch));
+    CompletionStage<?> ready = started.thenCompose(_ -> awaitReady(cluster, watch));
     CompletableFuture<?> first =
         CompletableFuture.anyOf(ready.toCompletableFuture(), startEvents.firstExit, interrupted);
     return TimedCall.withTimeout(
             scheduler, overallTimeout().plus(staged.maxDuration(stages)), "the start", () -> first)
-        .handle((unused, failure) -> {
+        .handle((_, failure) -> {
           watch.abandon("the start is over");
           return switch (startEvents.firstExit.state()) {
             case SUCCESS ->
@@ -147,12 +147,12 @@ public record ClusterStart(
                 watch::pollStatus, readyTimeout, poll -> Shortfall.describe(poll.shortfall(1)))
             : CompletableFuture.completedFuture(null);
     return leaderSeen
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             watch.until(
                 () -> watch.describeUnhealthy(cluster.nodes(), failure -> true),
                 readyTimeout,
                 unmet -> unmet))
-        .thenCompose(unused -> watch.untilReady(cluster.roles().supporting(), readyTimeout));
+        .thenCompose(_ -> watch.untilReady(cluster.roles().supporting(), readyTimeout));
   }
 
   private StartFailure notReadyFailure(ManagedCluster cluster, Throwable failure) {

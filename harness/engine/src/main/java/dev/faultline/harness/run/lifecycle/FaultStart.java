@@ -121,7 +121,7 @@ final class FaultStart {
 
   private void begin(CompletableFuture<Boolean> elapsed) {
     postpone();
-    var unused = run.nemesis.begin();
+    var _ = run.nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
     }

@@ -43,8 +43,8 @@ record FinalRestart(FaultStep step, RunContext run, ReplicaObserver replicas) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     run.watch
         .untilReady(run.cluster.roles().all(), MAX_WAIT, run.state.damagedNodes())
-        .thenCompose(unused -> replicas.untilCaughtUp(MAX_WAIT))
-        .whenComplete((unused, failure) -> {
+        .thenCompose(_ -> replicas.untilCaughtUp(MAX_WAIT))
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             // Like any fault, it may take twice its duration to be confirmed.
             long waitNanos = step.duration().multipliedBy(2).toNanos();

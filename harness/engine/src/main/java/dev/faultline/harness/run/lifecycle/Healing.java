@@ -81,7 +81,7 @@ final class Healing {
   CompletionStage<?> recover() {
     SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(run.scheduler);
     return awaitRecovery()
-        .handle((unused, failure) -> {
+        .handle((_, failure) -> {
           long delayNanos = delayMeter.stop();
           if (failure == null) {
             run.trickle.endWait();

@@ -72,7 +72,7 @@ public final class Interruptions {
   /** Delivers the queued events to {@code log}, and stops its run on an interruption or abort. */
   void attach(RunLog log) {
     openedLog.complete(log);
-    var unused =
+    var _ =
         interrupted.whenComplete(
             (unused2, unused3) -> log.post(new StopRequested(Cause.UNFINISHED, INTERRUPTED)));
     var unused4 =

@@ -45,7 +45,7 @@ final class PhaseRunner {
   CompletionStage<Void> run(RunPhase... phases) {
     CompletionStage<?> done = CompletableFuture.runAsync(() -> {}, log.scheduler()::post);
     for (RunPhase phase : phases) {
-      done = done.thenCompose(unused -> phase.run());
+      done = done.thenCompose(_ -> phase.run());
     }
     return done.thenRun(() -> {});
   }

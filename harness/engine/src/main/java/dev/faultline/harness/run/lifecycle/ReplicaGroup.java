@@ -14,6 +14,7 @@ import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.ReadReplica;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -50,7 +51,7 @@ record ReplicaGroup(String name, List<String> nodes, RoleDescription role, boole
               system.roleOf(role.nodes().getFirst()),
               hasClients && system.comparedSupportingRoles().contains(role)));
     }
-    return groups;
+    return Collections.unmodifiableList(groups);
   }
 
   boolean reportsState() {

@@ -138,7 +138,7 @@ final class ReplicaObserver {
 
   /** Records the final state of each replica. The cluster must have recovered, and be idle. */
   CompletionStage<?> compare() {
-    return inTurn(groups, this::compareMemberLists).thenCompose(unused -> compareData());
+    return inTurn(groups, this::compareMemberLists).thenCompose(_ -> compareData());
   }
 
   private CompletionStage<?> compareMemberLists(ReplicaGroup group) {
@@ -161,7 +161,7 @@ final class ReplicaObserver {
           if (lists.isUndecided() && !run.watch.isAbandoned()) {
             return run.scheduler
                 .delay(timeout.dividedBy(MemberLists.REPETITIONS))
-                .thenCompose(unused -> listMembers(lists));
+                .thenCompose(_ -> listMembers(lists));
           }
           run.log.record(lists);
           return CompletableFuture.completedFuture(null);
@@ -174,7 +174,7 @@ final class ReplicaObserver {
             ? run.scheduler.delay(IDLE_SAMPLING)
             : CompletableFuture.completedFuture(true);
     return inTurn(groups.stream().filter(ReplicaGroup::readsReplicas).toList(), this::compare)
-        .thenCompose(unused -> sampled);
+        .thenCompose(_ -> sampled);
   }
 
   private CompletionStage<?> compare(ReplicaGroup group) {
@@ -210,7 +210,7 @@ final class ReplicaObserver {
             report.latest().stream()
                 .filter(sample -> !run.state.damagedNodes().contains(sample.node()))
                 .toList()),
-        () -> run.recovery.write().thenCompose(unused -> replicaPositions(group)));
+        () -> run.recovery.write().thenCompose(_ -> replicaPositions(group)));
   }
 
   private CompletionStage<Void> awaitCatchUp(
@@ -247,9 +247,9 @@ final class ReplicaObserver {
     }
     return run.scheduler
         .delay(CATCH_UP_INTERVAL)
-        .thenCompose(unused -> poll.get())
+        .thenCompose(_ -> poll.get())
         .thenAccept(positions -> rounds.add(new CatchUp.Round(run.scheduler.nowNanos(), positions)))
-        .thenCompose(unused -> addRounds(rounds, poll));
+        .thenCompose(_ -> addRounds(rounds, poll));
   }
 
   /** Returns the positions among {@code samples} that are non-negative integers. */
@@ -311,7 +311,7 @@ final class ReplicaObserver {
       List<ReplicaGroup> groups, Function<ReplicaGroup, CompletionStage<?>> action) {
     CompletionStage<?> done = CompletableFuture.completedFuture(null);
     for (ReplicaGroup group : groups) {
-      done = done.thenCompose(unused -> action.apply(group));
+      done = done.thenCompose(_ -> action.apply(group));
     }
     return done;
   }

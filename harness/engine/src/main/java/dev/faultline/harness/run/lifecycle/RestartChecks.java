@@ -100,22 +100,19 @@ final class RestartChecks implements DataCheck {
     run.environment.stopBackgroundFaults();
     return RunPhase.when(run.state::isIntact, healing::finishSetup)
         .run()
-        .thenCompose(unused -> healing.awaitRecovery())
-        .handle((unused, failure) ->
+        .thenCompose(_ -> healing.awaitRecovery())
+        .handle((_, failure) ->
             failure == null && run.state.isRunning() && run.state.failedFault().isEmpty())
         .thenCompose(hasRecovered ->
             hasRecovered
-                ? replicas
-                    .checkCatchUp()
-                    .thenCompose(unused -> checkWorkload.get())
-                    .thenApply(unused -> true)
+                ? replicas.checkCatchUp().thenCompose(_ -> checkWorkload.get()).thenApply(_ -> true)
                 : CompletableFuture.completedFuture(false));
   }
 
   private CompletionStage<?> finish(CommandLoad commands) {
     return commands
         .end(run.scenario.recoveryTimeout())
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             run.runner.stopIfSlow(
                 "last test commands", run.finalPhaseTimeout(), commands::runFinalCommands));
   }
@@ -130,6 +127,6 @@ final class RestartChecks implements DataCheck {
                   .thenRun(() -> run.log.record(queried));
             });
     return load.interrupt(
-        () -> service.checkBeforeRestart(queryRules).thenApply(unused -> run.state.isRunning()));
+        () -> service.checkBeforeRestart(queryRules).thenApply(_ -> run.state.isRunning()));
   }
 }

@@ -83,7 +83,7 @@ public final class RestartSetup {
       CompletableFuture<Optional<String>> result = new CompletableFuture<>();
       cancel(pending.put(node, result));
       reportChange();
-      var unused = result.thenRun(this::reportChange);
+      var _ = result.thenRun(this::reportChange);
       runner.scheduler().post(() -> runRemainingSteps(node, nodeSteps, result));
     }
   }
@@ -97,7 +97,7 @@ public final class RestartSetup {
       return;
     }
     boolean beganAfterHealing = isHealed;
-    var unused =
+    var _ =
         runner
             .untilUp(List.of(node), timeout)
             .thenCompose(up -> runner.run(remainingSteps.getFirst(), node, stepFailure::isDone))
@@ -132,6 +132,6 @@ public final class RestartSetup {
     for (CompletableFuture<Optional<String>> result : pending.values()) {
       firstFailure = firstFailure.thenCombine(result, (earlier, later) -> earlier.or(() -> later));
     }
-    return firstFailure.whenComplete((failure, unused) -> isHealed = false);
+    return firstFailure.whenComplete((failure, _) -> isHealed = false);
   }
 }

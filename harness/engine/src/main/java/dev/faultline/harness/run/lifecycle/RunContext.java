@@ -122,7 +122,7 @@ final class RunContext {
     log.on(
         Stopped.class,
         stopped -> {
-          var unused = load.end();
+          var _ = load.end();
           watch.abandon(stopped.reason());
         });
   }

@@ -119,7 +119,7 @@ final class RunLifecycle {
       run.watch.watchLeader(run.log);
     }
     replicas.start();
-    var unused = run.recovery.measureBaseline();
+    var _ = run.recovery.measureBaseline();
     console.showProgress();
     return done();
   }
@@ -131,7 +131,7 @@ final class RunLifecycle {
       return commands.runMainPhase(
           run.scenario.startTimeout(),
           end -> {
-            var unused = run.nemesis.begin();
+            var _ = run.nemesis.begin();
             run.nemesis.scheduleEnd(run.scenario.load().duration(), end);
           });
     }
@@ -175,9 +175,9 @@ final class RunLifecycle {
         run.scheduler.delay(state.hasRecovered() ? LOAD_AFTER_RECOVERY : Duration.ZERO);
     CompletionStage<?> caughtUp = when(state::hasRecovered, replicas::checkCatchUp).run();
     return elapsed
-        .thenCompose(unused -> caughtUp)
-        .thenCompose(unused -> run.load.end())
-        .thenCompose(unused ->
+        .thenCompose(_ -> caughtUp)
+        .thenCompose(_ -> run.load.end())
+        .thenCompose(_ ->
             commands != null && state.isRunning()
                 ? commands.end(run.scenario.recoveryTimeout())
                 : done());

@@ -40,7 +40,7 @@ final class ServicePhases {
     this.run = run;
     this.view = new ServiceView(run.scenario.load().timeout().toNanos());
     // The history does not store lost messages, which would otherwise cause needless follow-ups.
-    run.log.onStored(unused -> view.disturbedUntil(run.environment.messageFaultsUntilNanos()));
+    run.log.onStored(_ -> view.disturbedUntil(run.environment.messageFaultsUntilNanos()));
     this.followUp = new ServiceFollowUp(run.log, view, run.scenario, this::isCancelled);
     OpenIntervals open = new OpenIntervals(view);
     this.restartDelay =
@@ -55,7 +55,7 @@ final class ServicePhases {
         .restarts()
         .holdRollback(
             open::hasServedSince, since -> open.isUndecided(since, run.scheduler.nowNanos()));
-    run.log.on(Restarting.class, unused -> view.disturbedUntil(run.scheduler.nowNanos()));
+    run.log.on(Restarting.class, _ -> view.disturbedUntil(run.scheduler.nowNanos()));
     run.log.onCompleted(this::observeEnvironment);
   }
 
@@ -109,7 +109,7 @@ final class ServicePhases {
     isCheckingBeforeRestart = true;
     return followUp
         .resumeForHangs(run.load, () -> {})
-        .thenCompose(unused -> next.run())
+        .thenCompose(_ -> next.run())
         .thenRun(() -> isCheckingBeforeRestart = false);
   }
 
@@ -117,7 +117,7 @@ final class ServicePhases {
   CompletionStage<?> continueWorkload() {
     return followUp
         .resumeForHangs(run.load, run.environment::stopBackgroundFaults)
-        .thenCompose(unused -> followUp.resumeForFailures(run.load, run.trickle));
+        .thenCompose(_ -> followUp.resumeForFailures(run.load, run.trickle));
   }
 
   /** Sends the requests again that still fail. */

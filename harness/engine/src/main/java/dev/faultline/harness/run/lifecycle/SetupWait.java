@@ -86,7 +86,7 @@ record SetupWait(
           }
           return scheduler
               .delay(POLL_INTERVAL)
-              .thenCompose(unused -> awaitReport(reader, assertionFiles, deadlineNanos));
+              .thenCompose(_ -> awaitReport(reader, assertionFiles, deadlineNanos));
         });
   }
 

@@ -133,8 +133,8 @@ public final class ClientLoad {
       if (finished.operation() instanceof NamedOperation.Change change) {
         switch (finished.outcome()) {
           case Outcome.Ok ok -> ruleMonitor.add(change.f(), EventType.OK, ok.value());
-          case Outcome.Fail unused -> ruleMonitor.add(change.f(), EventType.FAIL, change.value());
-          case Outcome.Info unused -> ruleMonitor.add(change.f(), EventType.INFO, change.value());
+          case Outcome.Fail _ -> ruleMonitor.add(change.f(), EventType.FAIL, change.value());
+          case Outcome.Info _ -> ruleMonitor.add(change.f(), EventType.INFO, change.value());
         }
       }
       // A query that another role answers shows nothing about the client's node.
@@ -151,7 +151,7 @@ public final class ClientLoad {
 
   static Optional<OperationError> errorOf(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Ok unused -> Optional.empty();
+      case Outcome.Ok _ -> Optional.empty();
       case Outcome.Fail(OperationError error) -> Optional.of(error);
       case Outcome.Info(OperationError error) -> Optional.of(error);
     };
@@ -237,7 +237,7 @@ public final class ClientLoad {
   }
 
   private void forwardEndOf(CompletionStage<?> operations) {
-    var unused =
+    var _ =
         operations.whenComplete((result, failure) -> {
           if (failure != null) {
             ended.completeExceptionally(failure);
@@ -254,7 +254,7 @@ public final class ClientLoad {
   public CompletionStage<?> interrupt(Supplier<CompletionStage<Boolean>> task) {
     isInterrupted = true;
     return end()
-        .thenCompose(unused -> task.get())
+        .thenCompose(_ -> task.get())
         .whenComplete((continues, failure) -> {
           isInterrupted = false;
           finalReads = null;

@@ -68,8 +68,8 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
     CompletionStage<?> mainPhase =
         commandScheduler
             .thenCompose(loaded ->
-                loaded.prepare(setupTimeout.toNanos()).thenAccept(unused -> loaded.startDrivers()))
-            .thenCompose(unused -> {
+                loaded.prepare(setupTimeout.toNanos()).thenAccept(_ -> loaded.startDrivers()))
+            .thenCompose(_ -> {
               if (stopped.isDone()) {
                 return stopped;
               }
@@ -107,7 +107,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
           .unrepeatableFinalCommand()
           .ifPresent(last -> log.record(new CommandDeferred(last.toString(), last.file())));
       if (loaded.canRepeatFinalCommands()) {
-        done = done.thenCompose(unused -> finish.get());
+        done = done.thenCompose(_ -> finish.get());
       }
       return done.thenRun(loaded::startDrivers);
     });
@@ -115,7 +115,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
 
   private void stop() {
     stopped.complete(null);
-    var unused = commandScheduler.thenAccept(TestCommandScheduler::cancel);
+    var _ = commandScheduler.thenAccept(TestCommandScheduler::cancel);
   }
 
   @Override
@@ -138,7 +138,7 @@ public final class CommandLoad implements TestCommandScheduler.Listener {
       record(process, EventType.OK, command, null, null);
       result
           .missingProgram()
-          .filter(unused -> commandsWarnedOfMissingProgram.add(command))
+          .filter(_ -> commandsWarnedOfMissingProgram.add(command))
           .ifPresent(line -> log.announce("warning: " + command + " printed '" + line + "'"));
     } else if (isFirst || result.couldNotExecute()) {
       String error =

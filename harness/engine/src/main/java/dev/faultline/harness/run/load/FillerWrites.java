@@ -110,7 +110,7 @@ public final class FillerWrites {
         CLIENT_CALL_TIMEOUT,
         "no connection within ",
         () -> clients.open(node),
-        (client, unused) -> {
+        (client, _) -> {
           isOpening = false;
           if (client != null && isStopped) {
             client.close();
@@ -156,7 +156,7 @@ public final class FillerWrites {
             CLIENT_CALL_TIMEOUT,
             "no response within ",
             () -> client.invoke(write),
-            (outcome, unused) -> onWriteCompleted(outcome instanceof Outcome.Ok));
+            (outcome, _) -> onWriteCompleted(outcome instanceof Outcome.Ok));
       }
     }
 

@@ -73,7 +73,7 @@ final class FinalReadPhase {
     CompletionStage<Void> firstRound =
         runRound.apply(new DelayedGenerator(bounded, idlePeriod().toNanos(), DELAY_NOT_BEGUN));
     return recovered
-        ? firstRound.thenCompose(unused ->
+        ? firstRound.thenCompose(_ ->
             retryUntil(
                 Math.min(
                     retryDeadlineNanos,
@@ -100,7 +100,7 @@ final class FinalReadPhase {
     long observedBefore = observedReads;
     return runRound
         .apply(FinalReads.onEachNode(nodeCount, reads).onThreads(threads).timeLimit(remaining))
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             observedReads > observedBefore
                 ? retryUntil(deadlineNanos)
                 : CompletableFuture.completedFuture(null));

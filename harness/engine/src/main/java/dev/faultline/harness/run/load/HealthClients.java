@@ -33,7 +33,7 @@ public record HealthClients(ManagedCluster cluster) implements ClientFactory {
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
-      return cluster.checkHealth(node).thenApply(unused -> new Outcome.Ok(Json.NULL, null));
+      return cluster.checkHealth(node).thenApply(_ -> new Outcome.Ok(Json.NULL, null));
     }
 
     @Override

@@ -68,7 +68,7 @@ public record HealthCommandRunner(
     for (String node : nodes) {
       healthy =
           healthy.thenCombine(
-              check.apply(node).handle((unused, failure) -> failure == null),
+              check.apply(node).handle((_, failure) -> failure == null),
               (healthyNodes, isHealthy) -> {
                 if (isHealthy) {
                   healthyNodes.add(node);
@@ -77,7 +77,7 @@ public record HealthCommandRunner(
               });
     }
     CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
-    var unused =
+    var _ =
         healthy.thenAccept(healthyNodes -> {
           if (healthyNodes.isEmpty()) {
             end.completeExceptionally(new IOException("no node is healthy"));

@@ -42,7 +42,7 @@ final class NodeClients {
             clientsByNode
                 .computeIfAbsent(node, source.factory()::open)
                 .thenCompose(client -> client.invoke(request)),
-        (outcome, unused) -> {
+        (outcome, _) -> {
           OperationError error =
               outcome == null ? NO_ANSWER : ClientLoad.errorOf(outcome).orElse(null);
           if (error != null && !Rejections.includes(error, false)) {
@@ -67,7 +67,7 @@ final class NodeClients {
   void disconnect(String node) {
     CompletionStage<Client> client = clientsByNode.remove(node);
     if (client != null) {
-      var unused = client.thenCompose(Client::close);
+      var _ = client.thenCompose(Client::close);
     }
   }
 

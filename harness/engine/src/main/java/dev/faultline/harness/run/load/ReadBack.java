@@ -79,7 +79,7 @@ public final class ReadBack {
 
   /** Returns whether {@code operation} must wait, because it could overwrite such a loss. */
   boolean wouldCoverLoss(Operation operation) {
-    return operation instanceof Operation.Write(String key, long unused)
+    return operation instanceof Operation.Write(String key, long _)
         && unreadKeys.contains(key)
         && functions.contains(new Operation.Read(key).f());
   }
@@ -165,12 +165,12 @@ public final class ReadBack {
           return read;
         }
       }
-      case Step.Pending(Generator rest, long unused) -> round = rest;
-      case Step.Emit unused -> {
+      case Step.Pending(Generator rest, long _) -> round = rest;
+      case Step.Emit _ -> {
         round = null;
         wasAnswered.clear(); // Some reads may still be in flight.
       }
-      case Step.Done unused -> round = null;
+      case Step.Done _ -> round = null;
     }
     return null;
   }

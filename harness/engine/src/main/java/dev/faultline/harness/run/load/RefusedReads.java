@@ -51,8 +51,7 @@ final class RefusedReads {
         answered.add(operation);
       }
     } else {
-      long sinceNanos =
-          firstFailureNanos.computeIfAbsent(node, unused -> finished.completedNanos());
+      long sinceNanos = firstFailureNanos.computeIfAbsent(node, _ -> finished.completedNanos());
       if (finished.invokedNanos() - sinceNanos >= MIN_REFUSING_NANOS
           && finished.outcome() instanceof Outcome.Fail refusal
           && refusal.error().definite()) {

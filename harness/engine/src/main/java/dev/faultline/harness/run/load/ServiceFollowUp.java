@@ -109,8 +109,8 @@ public final class ServiceFollowUp {
     return switch (operation) {
       case LockOperation.Acquire acquire -> acquire.blocking();
       case LockOperation.FencedAcquire acquire -> acquire.blocking();
-      case LockOperation.Campaign unused -> true;
-      case LockOperation.TakeOver unused -> true;
+      case LockOperation.Campaign _ -> true;
+      case LockOperation.TakeOver _ -> true;
       case PollWatches poll -> poll.duration().compareTo(shortTimeout.dividedBy(2)) > 0;
       default -> operation.isClusterWide();
     };
@@ -163,7 +163,7 @@ public final class ServiceFollowUp {
     long resumedNanos = scheduler.nowNanos();
     // The last operations may fail again, unless the workload has run out of them.
     return resumeWhile(load, this::needsWorkload)
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             scheduler.nowNanos() - resumedNanos < POLL_INTERVAL.toNanos()
                 ? CompletableFuture.completedFuture(null)
                 : resumeWhileFailing(load));
@@ -196,7 +196,7 @@ public final class ServiceFollowUp {
           if (!isCancelled.getAsBoolean() && isNeeded.getAsBoolean()) {
             poll(load, isNeeded, ended);
           } else {
-            var unused = load.end();
+            var _ = load.end();
           }
         });
   }
@@ -211,7 +211,7 @@ public final class ServiceFollowUp {
     CompletableFuture<Boolean> probed = new CompletableFuture<>();
     FollowUp followUp = begin();
     reads.ifPresentOrElse(each -> probe(connections, each, 0, probed), () -> probed.complete(true));
-    return probed.thenCompose(unused -> {
+    return probed.thenCompose(_ -> {
       connections.disconnectAll();
       end(followUp, true);
       Iterator<Map.Entry<Gap, Attempt>> failures =

@@ -72,7 +72,7 @@ public record HostInputs(
           .map(line ->
               line.substring(line.indexOf(':') + 1).strip()
                   + (canMask ? " with CPUID faulting" : ""));
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty(); // This is not Linux.
     }
   }

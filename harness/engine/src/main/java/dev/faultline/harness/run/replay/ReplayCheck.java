@@ -74,7 +74,7 @@ public final class ReplayCheck {
           return Optional.of(new ReplayCheck(run, request));
         }
       }
-    } catch (IOException | StoredResultsException unused) {
+    } catch (IOException | StoredResultsException _) {
       // There are no earlier runs, or they are being deleted.
     }
     return Optional.empty();
@@ -96,7 +96,7 @@ public final class ReplayCheck {
           && json.write(new PlanSource.InFile(run.planJson()).plan())
               .equals(json.write(request.plan()))
           && RunSummary.read(run.runJson()).exitCode() != ExitCode.INTERRUPTED.status();
-    } catch (IOException | UserError | StoredResultsException unused) {
+    } catch (IOException | UserError | StoredResultsException _) {
       return false; // A damaged or unfinished earlier run must not prevent this one.
     }
   }

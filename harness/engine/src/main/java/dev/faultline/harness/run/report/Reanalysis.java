@@ -50,7 +50,7 @@ public final class Reanalysis {
 
   /** Checks the run in {@code path} again, with the plugins that it originally used. */
   public static RunReport of(Path path) throws IOException {
-    return of(path, List.of(), unused -> {});
+    return of(path, List.of(), _ -> {});
   }
 
   /**
@@ -160,7 +160,7 @@ public final class Reanalysis {
     RunDirectory directory = RunDirectory.open(path);
     Scenario scenario = scenario(directory.scenarioYaml(), List.of());
     ChaosSource.check(scenario, chaosFile);
-    var unused = ChaosSource.add(directory, scenario, List.of(chaosFile));
+    var _ = ChaosSource.add(directory, scenario, List.of(chaosFile));
   }
 
   /**
@@ -227,7 +227,7 @@ public final class Reanalysis {
     }
     try {
       return RunReport.errorTable(Systems.ofClassPath().named(scenario.cluster().system()));
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       return List.of(); // The system came from a plugin, which checking a history does not need.
     }
   }

@@ -100,7 +100,7 @@ public final class BuildFingerprint {
                   .putLong(entry.getSize())
                   .putLong(entry.getCrc()));
       return Optional.of(entries.hash().toString());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -182,6 +182,6 @@ public final class IgnoredOptions {
     return given
         .text(key)
         .filter(text -> !text.matches("0*" + nodes))
-        .map(unused -> reason.orElse("each host or endpoint is one node"));
+        .map(_ -> reason.orElse("each host or endpoint is one node"));
   }
 }

@@ -145,18 +145,18 @@ record LoadedSystem(
         case SystemChoice.Composed(var compose) -> compose.system(plugins);
         case SystemChoice.DefinitionFile(SystemFile file) -> file.load(version, arguments, plugins);
         case SystemChoice.Unreadable file -> throw file.cause();
-        case SystemChoice.JavaClass unused -> Systems.ofClass(name, cluster.nodeNames(), plugins);
+        case SystemChoice.JavaClass _ -> Systems.ofClass(name, cluster.nodeNames(), plugins);
         case SystemChoice.BuiltIn builtIn ->
             builtIn
                 .content()
                 .load(version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
-        case SystemChoice.Registered unused ->
+        case SystemChoice.Registered _ ->
             (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.discover(plugins))
                 .named(name, cluster.nodeNames());
       };
     } catch (IllegalArgumentException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       throw new UserError("system", TextFile.notFoundMessage(Path.of(name)));
     } catch (TextFile.UnreadableException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
@@ -321,7 +321,7 @@ record LoadedSystem(
     }
     Optional<ClientProgram> program = ClientProgram.of(run.system());
     if (program.isPresent() && !run.workload().needs().isEmpty()) {
-      var unused = program.get().require(run.workload());
+      var _ = program.get().require(run.workload());
       if (run.simulator().isPresent()) {
         SimulatorChoice.linuxPrograms(); // The client is a Linux program even if the nodes are not.
       }
@@ -357,7 +357,7 @@ record LoadedSystem(
       SystemDescription system, Scenario scenario) {
     try (ClientFactory clients = placeholderClientFactory(system, scenario)) {
       return clients.supports(); // No client is opened, since no node is running yet.
-    } catch (RuntimeException unused) { // For example, a system that only a test accesses.
+    } catch (RuntimeException _) { // For example, a system that only a test accesses.
       return Set.of(Operation.class); // The error is reported when the clients are opened.
     }
   }

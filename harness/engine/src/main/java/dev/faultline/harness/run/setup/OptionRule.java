@@ -119,7 +119,7 @@ record OptionRule(Reason refusal, Reason warning) {
       case "deviation" -> refusalOnlyRule(OptionRule::alreadyRunningReason);
       case "arguments" ->
           warning(run ->
-              alreadyRunningReason(run).filter(unused -> run.scenario().system().file().isEmpty()));
+              alreadyRunningReason(run).filter(_ -> run.scenario().system().file().isEmpty()));
       case "program" ->
           warning(run ->
               declared
@@ -147,7 +147,7 @@ record OptionRule(Reason refusal, Reason warning) {
               run ->
                   declared
                       .evaluate(run)
-                      .filter(unused ->
+                      .filter(_ ->
                           !run.scenario().faults().kinds().stream()
                               .allMatch(fault -> planContainsFault(run, fault.kind()))),
               declared);
@@ -249,7 +249,7 @@ record OptionRule(Reason refusal, Reason warning) {
           return Optional.of(true);
         }
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty(); // The file was a pipe, and has been read already.
     }
     return files.isEmpty() ? Optional.empty() : Optional.of(false);

@@ -124,7 +124,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     }
     request
         .upgrade()
-        .filter(unused -> isLocal && hasKnownCommand)
+        .filter(_ -> isLocal && hasKnownCommand)
         .ifPresent(next ->
             files.addAll(
                 filesOf(
@@ -144,14 +144,14 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
             .ifPresent(
                 id -> checksums.put(IMAGE_PREFIX + image.reference(), id.replace("sha256:", "")));
       }
-    } catch (EnvironmentException | RuntimeException unused) {
+    } catch (EnvironmentException | RuntimeException _) {
       // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
     }
     for (ImageReference image : request.simulatedImages()) {
       try {
         String digest = ScenarioImages.of(request.scenario()).resolve(image).digest();
         checksums.put(IMAGE_PREFIX + image.name(), digest.replace("sha256:", ""));
-      } catch (EnvironmentException unused) {
+      } catch (EnvironmentException _) {
         // Like a missing program, it counts as changed, and starting the run reports it.
       }
     }
@@ -161,7 +161,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   /** Returns the files that the command of {@code client} names, also relative to its directory. */
   private static Set<Path> filesOf(ClientProgram client, List<String> nodes) {
     return filesOf(
-        client.launches(nodes, Maps.toMap(nodes, unused -> Loopback.at(0))).values(),
+        client.launches(nodes, Maps.toMap(nodes, _ -> Loopback.at(0))).values(),
         word -> filesIn(word.startsWith("/") ? word : client.directory() + "/" + word));
   }
 
@@ -204,7 +204,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
           launches.add(
               system.process(NodeProvisioning.placeholderAddresses(system, nodes), options));
         }
-      } catch (EnvironmentException unused) {
+      } catch (EnvironmentException _) {
         // The program is missing, which starting the run reports.
       }
       Collections.rotate(nodes, -1);
@@ -226,7 +226,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         } else {
           files.add(path);
         }
-      } catch (IOException | InvalidPathException unused) {
+      } catch (IOException | InvalidPathException _) {
         // The argument only looks like a path.
       }
     }

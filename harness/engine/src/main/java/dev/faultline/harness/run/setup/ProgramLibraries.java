@@ -43,7 +43,7 @@ final class ProgramLibraries {
             addClassPathEntry(Path.of(target), files);
           }
         }
-      } catch (IOException | IllegalArgumentException unused) {
+      } catch (IOException | IllegalArgumentException _) {
         // The JVM skips what it cannot read too.
       }
     }
@@ -62,7 +62,7 @@ final class ProgramLibraries {
               .run()
               .output();
       return OWN_LIBRARY.matcher(output).results().map(found -> Path.of(found.group(1))).toList();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of(); // This machine has no ldd.
     }
   }

@@ -160,7 +160,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     FaultPlan plan =
         loaded
             .plan()
-            .filter(unused -> requested.provisionalOptions().isPresent())
+            .filter(_ -> requested.provisionalOptions().isPresent())
             .orElseGet(() -> new FaultPlanner(cluster).plan(links, warnings));
     if (upgrade.isPresent()) {
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
@@ -351,7 +351,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   public static boolean hasSimulator(Scenario scenario, Predicate<Simulator> test) {
     try {
       return querySimulator(scenario, test::test);
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return false;
     }
   }
@@ -398,7 +398,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
               + " have no sockets that test commands could connect to; use --cluster process"
               + ProgramCounterpart.suggestionFor(system));
     }
-    var unused = SimulatorChoice.linuxPrograms();
+    var _ = SimulatorChoice.linuxPrograms();
   }
 
   /**

@@ -144,7 +144,7 @@ final class UpgradeSetup {
             "%s starts its nodes in the same way for every version; give the new program or image instead"
                 .formatted(system.name()));
       }
-    } catch (EnvironmentException unused) {
+    } catch (EnvironmentException _) {
       // The check of the program reports this.
     }
   }

@@ -133,7 +133,7 @@ public final class CoordinatorConnection {
     if (!isExiting) {
       isExiting = true;
       latest.cancel();
-      var unused = Uninterruptibles.tryAcquireUninterruptibly(idle, WorkerProcess.STOP_TIMEOUT);
+      var _ = Uninterruptibles.tryAcquireUninterruptibly(idle, WorkerProcess.STOP_TIMEOUT);
     }
   }
 }

@@ -57,7 +57,7 @@ public final class WorkerCount {
           .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
           .findFirst()
           .orElse(Long.MAX_VALUE);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Long.MAX_VALUE; // This is not Linux.
     }
   }

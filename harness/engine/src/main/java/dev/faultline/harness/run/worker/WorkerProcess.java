@@ -106,7 +106,7 @@ public final class WorkerProcess implements Closeable {
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
     WorkerSignal.SECRET.lines(SecretReferences.variables()).forEach(input::println);
     send(WorkerSignal.RUN);
-    var unused =
+    var _ =
         CompletableFuture.anyOf(cancellation, finished)
             .whenComplete((result, error) -> cancelUnless(finished));
     try {
@@ -158,7 +158,7 @@ public final class WorkerProcess implements Closeable {
   }
 
   private void killUnlessSoon(CompletableFuture<?> event) {
-    var unused =
+    var _ =
         event
             .thenApply(result -> true)
             .orTimeout(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

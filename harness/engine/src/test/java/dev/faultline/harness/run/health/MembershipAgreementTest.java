@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MembershipAgreementTest {
   private final MembershipAgreement agreement =
-      new MembershipAgreement(List.of("n1", "n2"), unused -> false);
+      new MembershipAgreement(List.of("n1", "n2"), _ -> false);
 
   private boolean isReachedAt(long first, long second) {
     agreement.observe(

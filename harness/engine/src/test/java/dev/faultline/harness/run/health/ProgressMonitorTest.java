@@ -60,7 +60,7 @@ class ProgressMonitorTest {
   private long outageEndSeconds = Long.MAX_VALUE;
   private long maxPositionOfN2 = Long.MAX_VALUE;
   private long batchSizeOfN2 = 1;
-  private LongPredicate interruptsOutage = unused -> false;
+  private LongPredicate interruptsOutage = _ -> false;
   private boolean hasCrashedNode;
   private boolean hasBacklog;
   private boolean hasLeakedPool;
@@ -261,7 +261,7 @@ class ProgressMonitorTest {
     monitor.watch();
     ClusterWatch watch = new ClusterWatch(loop, nodes);
     watch.watchLeader(log);
-    var unused = nemesis.begin();
+    var _ = nemesis.begin();
     monitor.start();
     loop.runFor(Duration.ofMinutes(2));
     monitor.stop();

@@ -36,7 +36,7 @@ class StagedStartTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
-  private final RunLog runLog = new RunLog(scheduler, unused -> {});
+  private final RunLog runLog = new RunLog(scheduler, _ -> {});
   private final List<String> events = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
 
@@ -175,7 +175,7 @@ class StagedStartTest {
             new StartStage("db", "", List.of("n1"), List.of(), List.of()),
             new StartStage("app", "", List.of("n3"), List.of("db"), List.of()));
     crashes = true;
-    var unused = new Supervisor(stages, runLog, cluster, watch, () -> ActiveFaults.NONE);
+    var _ = new Supervisor(stages, runLog, cluster, watch, () -> ActiveFaults.NONE);
     runLog.append(new Restarting("n3"));
     var unused2 = play(cluster.start("n3"));
     CompletableFuture<Boolean> over = new CompletableFuture<>();

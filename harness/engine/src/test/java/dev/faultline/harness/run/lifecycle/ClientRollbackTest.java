@@ -92,7 +92,7 @@ class ClientRollbackTest {
 
   private final class Store extends HealthyCluster {
     private final VirtualEnvironment environment =
-        new VirtualEnvironment((unused, unused2) -> {
+        new VirtualEnvironment((_, unused2) -> {
           throw new AssertionError("its cluster is up");
         });
     private final int seed;
@@ -124,7 +124,7 @@ class ClientRollbackTest {
 
     @Override
     public CompletionStage<Void> install(String node, boolean isNew) {
-      var unused = isNew ? upgraded.add(node) : upgraded.remove(node);
+      var _ = isNew ? upgraded.add(node) : upgraded.remove(node);
       rollbacks += isNew ? 0 : 1;
       if (!isNew) {
         doneNanosByJob.replaceAll((job, nanos) -> nanos == Long.MAX_VALUE ? 0 : nanos);
@@ -141,8 +141,8 @@ class ClientRollbackTest {
       String key = String.valueOf(operation.key());
       Json result = operation.value();
       switch (operation) {
-        case Operation.Write unused -> values.put(key, operation.value());
-        case Operation.Read unused -> result = read(key, Json.NULL);
+        case Operation.Write _ -> values.put(key, operation.value());
+        case Operation.Read _ -> result = read(key, Json.NULL);
         case Operation.Transaction transaction ->
             result = new Json.Array(transaction.operations().stream().map(this::execute).toList());
         case NamedOperation.Change job ->

@@ -65,7 +65,7 @@ class ClusterPhaseTest {
   private VirtualEnvironment run(RunRequest request) {
     Seed seed = request.scenario().seed();
     VirtualEnvironment environment =
-        new VirtualEnvironment((scheduler, unused) -> {
+        new VirtualEnvironment((scheduler, _) -> {
           clusters.add(new MemoryCluster(scheduler, seed.fork("cluster").random()));
           return clusters.getLast();
         });

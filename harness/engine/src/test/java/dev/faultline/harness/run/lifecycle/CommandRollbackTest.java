@@ -99,7 +99,7 @@ class CommandRollbackTest {
 
   private final class Store extends HealthyCluster implements CommandRunner {
     private final VirtualEnvironment environment =
-        new VirtualEnvironment((unused, unused2) -> {
+        new VirtualEnvironment((_, unused2) -> {
           throw new AssertionError("its cluster is up");
         });
     private final int seed;
@@ -140,7 +140,7 @@ class CommandRollbackTest {
 
     @Override
     public CompletionStage<Void> install(String node, boolean isNew) {
-      var unused = isNew ? upgraded.add(node) : upgraded.remove(node);
+      var _ = isNew ? upgraded.add(node) : upgraded.remove(node);
       rollbacks += isNew ? 0 : 1;
       appliedByThird = bug == Bug.STOPS_REPLICATING && upgraded.size() == 3 ? 3 : Long.MAX_VALUE;
       return CompletableFuture.completedFuture(null);
@@ -163,7 +163,7 @@ class CommandRollbackTest {
     public RunningCommand start(TestCommand command, Map<String, String> variables) {
       CompletableFuture<TestCommandResult> exit = new CompletableFuture<>();
       runningCommands++;
-      var unused = exit.whenComplete((result, failure) -> runningCommands--);
+      var _ = exit.whenComplete((result, failure) -> runningCommands--);
       boolean isDriver = command.kind().isDriver();
       boolean failsAtStart = fails(command.file()) || (isDataDestroyed && isDriver);
       isDataDestroyed |= command.file().contains("drain");

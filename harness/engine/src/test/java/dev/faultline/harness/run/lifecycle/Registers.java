@@ -20,17 +20,17 @@ final class Registers {
   Outcome perform(Operation operation) {
     String key = Objects.requireNonNull(operation.key());
     return switch (operation) {
-      case Operation.Read unused ->
+      case Operation.Read _ ->
           new Outcome.Ok(values.containsKey(key) ? Json.of(values.get(key)) : Json.NULL, null);
-      case Operation.Write(String unused, long value) -> {
+      case Operation.Write(String _, long value) -> {
         values.put(key, value);
         yield new Outcome.Ok(operation.value(), null);
       }
-      case Operation.Transaction unused ->
+      case Operation.Transaction _ ->
           throw new IllegalArgumentException("a register cannot " + operation.f());
-      case Operation.Other unused ->
+      case Operation.Other _ ->
           throw new IllegalArgumentException("a register cannot " + operation.f());
-      case Operation.CompareAndSet(String unused, long expected, long value) -> {
+      case Operation.CompareAndSet(String _, long expected, long value) -> {
         if (!Objects.equals(values.get(key), expected)) {
           yield new Outcome.Fail(
               new OperationError(OperationError.COMPARE_FAILED, "another value", true));

@@ -50,7 +50,7 @@ class ReplicaObserverTest {
   @TempDir Path directory;
 
   private final VirtualEnvironment environment =
-      new VirtualEnvironment((unused, unused2) -> {
+      new VirtualEnvironment((_, unused2) -> {
         throw new AssertionError("its cluster is up");
       });
   private final Registers registers = new Registers();
@@ -196,7 +196,7 @@ class ReplicaObserverTest {
     public CompletionStage<NodeStatus> status(String node) {
       NodeState state = NodeState.UNKNOWN.withLeadership(node.equals(leader));
       return super.status(node)
-          .thenApply(unused ->
+          .thenApply(_ ->
               NodeStatus.of(node, reportsPosition ? state.withApplied(position(node)) : state));
     }
   }

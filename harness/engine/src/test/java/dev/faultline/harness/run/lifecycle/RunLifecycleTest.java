@@ -87,7 +87,7 @@ class RunLifecycleTest {
                   new Fault(KILL, Target.ONE, List.of("n2")))));
 
   private final VirtualEnvironment environment =
-      new VirtualEnvironment((unused, unused2) -> {
+      new VirtualEnvironment((_, unused2) -> {
         throw new AssertionError("its cluster is up");
       });
   private final VirtualScheduler scheduler = environment.scheduler;
@@ -184,7 +184,7 @@ class RunLifecycleTest {
     cluster.tellsStatus = false;
     clients.behavior = "WEE";
     clients.rejects =
-        unused -> {
+        _ -> {
           if (phases().contains("final") && readsAfter("final") > 20) {
             clients.behavior = later;
           }
@@ -381,7 +381,7 @@ class RunLifecycleTest {
     scheduler.after(
         Duration.ofMillis(2_051).toNanos(),
         () -> log.post(new ExitReported(new NodeExit("n2", 1))));
-    var unused = life.run();
+    var _ = life.run();
     scheduler.runUntilIdle();
     assertThat(verdict())
         .isEqualTo(
@@ -470,7 +470,7 @@ class RunLifecycleTest {
     RunLifecycle life = life(FaultPlan.EMPTY);
     scheduler.after(Duration.ofSeconds(7).toNanos(), () -> cluster.linksAnswer = false);
     scheduler.after(Duration.ofSeconds(14).toNanos(), () -> cluster.linksAnswer = true);
-    var unused = life.run();
+    var _ = life.run();
     scheduler.runUntilIdle();
     assertThat(recovery().summary()).matches("recovered 6\\.\\d s after healing");
     assertThat(said(Phase.RECOVERED, "nanos"))
@@ -587,10 +587,10 @@ class RunLifecycleTest {
     scheduler.after(
         Duration.ofSeconds(4).toNanos(),
         () -> {
-          var unused = cluster.kill("n3");
+          var _ = cluster.kill("n3");
           log.post(new ExitReported(new NodeExit("n3", 2)));
         });
-    var unused = life.run();
+    var _ = life.run();
     scheduler.runUntilIdle();
     assertThat(phases())
         .containsSubsequence("corrupted", "refused", "recovered")
@@ -709,9 +709,9 @@ class RunLifecycleTest {
 
     private boolean rejectsProbes;
     private Executor responder = Runnable::run;
-    private Predicate<Operation> rejects = unused -> false;
+    private Predicate<Operation> rejects = _ -> false;
     private boolean dependsOnNode;
-    private Predicate<String> isDown = unused -> false;
+    private Predicate<String> isDown = _ -> false;
     private Optional<String> redirectsTo = Optional.empty();
     private Optional<String> driverError = Optional.empty();
     private boolean wasDiagnosed;

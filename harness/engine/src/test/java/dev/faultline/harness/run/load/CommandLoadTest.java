@@ -68,7 +68,7 @@ class CommandLoadTest {
   void onlySetupErrorsStopTheRun(int first, int anytime, String expected) {
     VirtualScheduler scheduler = new VirtualScheduler();
     List<String> calls = new ArrayList<>();
-    RunLog log = new RunLog(scheduler, unused -> {});
+    RunLog log = new RunLog(scheduler, _ -> {});
     CommandLoad load =
         new CommandLoad(List.of(new Commands(first, anytime)), new Seed(1).random(), log);
     log.on(

@@ -61,7 +61,7 @@ class FillerWritesTest {
         new PlanRunner(scheduler, cluster, new FaultPlan(List.of(step)), new SilentLog());
     new FillerWrites(scheduler, new Store(pipelines), nemesis, cluster.nodes(), Optional::empty)
         .start();
-    var unused = nemesis.begin();
+    var _ = nemesis.begin();
     scheduler.runFor(Duration.ofSeconds(10));
     return nemesis.records().getFirst().detail();
   }

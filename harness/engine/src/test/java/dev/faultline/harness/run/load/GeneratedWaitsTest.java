@@ -149,9 +149,9 @@ class GeneratedWaitsTest {
       observe(
           request,
           switch (outcome) {
-            case Outcome.Ok unused -> EventType.OK;
-            case Outcome.Fail unused -> EventType.FAIL;
-            case Outcome.Info unused -> EventType.INFO;
+            case Outcome.Ok _ -> EventType.OK;
+            case Outcome.Fail _ -> EventType.FAIL;
+            case Outcome.Info _ -> EventType.INFO;
           },
           outcome instanceof Outcome.Ok ok ? ok.value() : request.operation.value(),
           ClientLoad.errorOf(outcome).orElse(null));

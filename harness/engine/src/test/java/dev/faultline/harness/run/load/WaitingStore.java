@@ -120,7 +120,7 @@ final class WaitingStore {
 
   /** Notes that the client has given up. Its row locks remain for a while. */
   void abandon(Request request, long nowNanos) {
-    locks.replaceAll((unused, lock) ->
+    locks.replaceAll((_, lock) ->
         lock.owner().equals(request) ? new Lock(request, nowNanos + lingerNanos) : lock);
   }
 

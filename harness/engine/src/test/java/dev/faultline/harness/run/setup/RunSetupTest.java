@@ -143,7 +143,7 @@ class RunSetupTest {
       for (String rest = text; ; rest = "") {
         Files.writeString(pipe, rest, StandardOpenOption.WRITE);
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The test is over, and its directory gone.
     }
   }

@@ -74,14 +74,14 @@ final class KeyValueStore implements StateMachine {
   private Json perform(MicroOperation operation) {
     String key = operation.key();
     switch (operation) {
-      case MicroOperation.Read unused -> {
+      case MicroOperation.Read _ -> {
         return MicroOperation.read(key, value(key));
       }
-      case MicroOperation.ReadList unused -> {
+      case MicroOperation.ReadList _ -> {
         return MicroOperation.read(key, value(key));
       }
-      case MicroOperation.Write(String unused, long value) -> values.put(key, Json.of(value));
-      case MicroOperation.Append(String unused, long element) -> {
+      case MicroOperation.Write(String _, long value) -> values.put(key, Json.of(value));
+      case MicroOperation.Append(String _, long element) -> {
         List<Json> list = new ArrayList<>();
         if (value(key) instanceof Json.Array(List<Json> before)) {
           list.addAll(before);

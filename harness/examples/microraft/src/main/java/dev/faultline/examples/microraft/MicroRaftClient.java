@@ -48,12 +48,12 @@ record MicroRaftClient(String node, Map<String, SimulatedConnection> connections
   private static Outcome outcome(Operation operation, Throwable failure) {
     OperationError error =
         switch (failure) {
-          case NotLeaderException unused -> error("not-leader", failure, true);
-          case CannotReplicateException unused -> error("cannot-replicate", failure, true);
-          case IndeterminateStateException unused -> error("indeterminate", failure, false);
+          case NotLeaderException _ -> error("not-leader", failure, true);
+          case CannotReplicateException _ -> error("cannot-replicate", failure, true);
+          case IndeterminateStateException _ -> error("indeterminate", failure, false);
           case UnreachableException unreachable ->
               error("unavailable", unreachable, !unreachable.sent());
-          case TimeoutException unused -> error("timeout", failure, false);
+          case TimeoutException _ -> error("timeout", failure, false);
           default -> error("internal", failure, false);
         };
     return error.definite() || operation.isReadOnly()

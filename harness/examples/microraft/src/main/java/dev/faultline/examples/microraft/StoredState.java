@@ -32,7 +32,7 @@ final class StoredState {
 
   void add(SnapshotChunk chunk) {
     chunks
-        .computeIfAbsent(chunk.getIndex(), unused -> new TreeMap<>())
+        .computeIfAbsent(chunk.getIndex(), _ -> new TreeMap<>())
         .put(chunk.getSnapshotChunkIndex(), chunk);
   }
 

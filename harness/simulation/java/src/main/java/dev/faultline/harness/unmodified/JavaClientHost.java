@@ -128,17 +128,17 @@ final class JavaClientHost extends ClientHost {
             null,
             setup.log(),
             SimulatedClock.exact(),
-            unused -> {});
+            _ -> {});
     // Keeps the process alive even when all client threads have exited.
     process.onNonDaemonThreadStart();
     JavaRandomness.resetPoolIds();
     Map<EventLoopDriver, SystemUnderTest.StatusProbe> eventLoopProbes = new LinkedHashMap<>();
     for (RoleDescription role : system.roles().values()) {
       eventLoopDriver(role)
-          .filter(unused -> role.hasStatusProbe())
+          .filter(_ -> role.hasStatusProbe())
           .ifPresent(driver ->
               eventLoopProbes.computeIfAbsent(
-                  driver, unused -> driver.statusProbe(forDriver(driver, sockets()), addresses)));
+                  driver, _ -> driver.statusProbe(forDriver(driver, sockets()), addresses)));
     }
     probes =
         runNow(() -> {

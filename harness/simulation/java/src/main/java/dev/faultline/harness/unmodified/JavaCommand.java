@@ -245,7 +245,7 @@ record JavaCommand(
           ? Optional.of(matcher.group(1))
               .filter(other -> !other.split("\\D", 2)[0].equals("" + Runtime.version().feature()))
           : Optional.empty();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty(); // The executable or its release file is missing.
     }
   }
@@ -374,7 +374,7 @@ record JavaCommand(
     }
     try (Stream<Path> files = Files.list(folder)) {
       return files.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of(); // The node will then report a missing class.
     }
   }

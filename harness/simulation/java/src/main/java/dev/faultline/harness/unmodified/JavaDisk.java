@@ -318,7 +318,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     try {
       Path real = JavaProcess.realPath(Path.of(path).toAbsolutePath(), followsFinalLink);
       return model().contains(real) ? real : null;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return null; // Such as /dev/stdout, if that is a pipe.
     }
   }
@@ -406,7 +406,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
           && inode == CrashModel.inode(procFdLink(fd))
           && model().contains(Files.readSymbolicLink(procFdLink(fd)))
           && (openFlags(fd) & O_ACCMODE) != 0;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return false; // It has been closed.
     }
   }

@@ -345,7 +345,7 @@ final class JavaKernel implements Kernel {
 
   private static int read(Descriptor from, long address, int length) throws IOException {
     if (from instanceof UdpSocket datagrams) {
-      return receive(datagrams, address, length, unused -> {});
+      return receive(datagrams, address, length, _ -> {});
     }
     ByteBuffer data = ByteBuffer.allocate(Math.min(length, from.available()));
     int count = from.read(data);

@@ -35,7 +35,7 @@ final class JavaMachine implements NodeMachine {
   private @Nullable JavaProcess process;
   private @Nullable String unsupportedFeature;
   private @Nullable CallSites sites;
-  private BusyNodeBackoff backoff = new BusyNodeBackoff(unused -> {});
+  private BusyNodeBackoff backoff = new BusyNodeBackoff(_ -> {});
 
   /**
    * Creates a machine without starting its program.

@@ -28,7 +28,7 @@ final class JavaSelector extends Epoll {
     int[] count = {0};
     return collectEvents(
         maxEvents,
-        (unused, data, ready) -> {
+        (_, data, ready) -> {
           long event = Jdk.epollEventAddress(address, count[0]++);
           writeNativeInt(event, ready);
           writeNativeInt(event + Jdk.epollDataOffset(), (int) data);

@@ -228,7 +228,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       int steps = suspendPreemption();
       try {
         file = JavaProcess.realPath(Path.of(path).toAbsolutePath(), /* followsFinalLink= */ false);
-      } catch (IOException unused) {
+      } catch (IOException _) {
         return; // The call fails by itself.
       } finally {
         Statics.stepsLeft = steps;

@@ -40,7 +40,7 @@ final class MethodCoverageInstrumenter extends ClassVisitor {
 
   private static int getOrAssignIndex(String method) {
     synchronized (INDEXES) {
-      return INDEXES.computeIfAbsent(method, unused -> INDEXES.size());
+      return INDEXES.computeIfAbsent(method, _ -> INDEXES.size());
     }
   }
 

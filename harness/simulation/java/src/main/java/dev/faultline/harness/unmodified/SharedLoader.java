@@ -160,8 +160,7 @@ final class SharedLoader extends URLClassLoader {
     MetadataCache parentCache = metadataCache(loader.getParent());
     boolean isDriver = loader.getName() != null && DRIVER_LOADER_NAMES.contains(loader.getName());
     return isDriver || parentCache != null
-        ? METADATA_BY_LOADER.computeIfAbsent(
-            loader, unused -> new MetadataCache(loader, parentCache))
+        ? METADATA_BY_LOADER.computeIfAbsent(loader, _ -> new MetadataCache(loader, parentCache))
         : null;
   }
 

@@ -50,7 +50,7 @@ final class StackCache {
     try {
       return stacks.computeIfAbsent(
           new Backtrace((Object[]) backtraceField.get(here)),
-          unused -> JavaStacks.frames(here.getStackTrace()).stream().map(this::mark).toList());
+          _ -> JavaStacks.frames(here.getStackTrace()).stream().map(this::mark).toList());
     } catch (IllegalAccessException e) {
       throw new LinkageError(e.getMessage(), e);
     }

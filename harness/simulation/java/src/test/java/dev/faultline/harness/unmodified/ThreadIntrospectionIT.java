@@ -49,7 +49,7 @@ class ThreadIntrospectionIT {
               () -> {
                 try {
                   body.run();
-                } catch (InterruptedException unused) {
+                } catch (InterruptedException _) {
                   // The thread ends.
                 } catch (Exception e) {
                   throw new IllegalStateException(e);

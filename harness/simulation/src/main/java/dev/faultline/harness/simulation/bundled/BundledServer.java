@@ -208,7 +208,7 @@ abstract class BundledServer extends EtcdServer {
       if (jars.iterator().hasNext()) {
         return directory.resolve("*").toString();
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // Reported below in the same way as a directory without jars.
     }
     throw new EnvironmentException(

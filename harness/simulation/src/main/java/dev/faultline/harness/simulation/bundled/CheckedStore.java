@@ -225,7 +225,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     checkWatchersNotified();
     List<byte[]> due = store.dueCommands(nowNanos, status);
     for (byte[] command : due) {
-      if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
+      if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long _)) {
         observer.emit(
             (nanos, self) -> new IncarnationEvent.ProposedLeaseExpiry(nanos, self, lease));
         nextLeaseCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;

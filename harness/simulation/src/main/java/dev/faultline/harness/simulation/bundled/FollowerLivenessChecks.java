@@ -53,7 +53,7 @@ final class FollowerLivenessChecks {
       if (effect instanceof Effect.Persist persist) {
         stateSequence = persist.state() == null ? stateSequence : persist.sequence();
         checkEntriesRetained(step, persist.snapshot(), log);
-      } else if (effect instanceof Effect.Send(var unused, RaftMessage.AppendResponse response)
+      } else if (effect instanceof Effect.Send(var _, RaftMessage.AppendResponse response)
           && !response.isToEarlierTerm()) {
         answeredRound =
             Math.max(response.term() == answeredTerm ? answeredRound : 0, response.round());
@@ -101,7 +101,7 @@ final class FollowerLivenessChecks {
   private static boolean checkResponded(Step step, NodeId leader) {
     return step.effects().stream()
         .anyMatch(effect ->
-            effect instanceof Effect.Send(NodeId to, RaftMessage.AppendResponse unused)
+            effect instanceof Effect.Send(NodeId to, RaftMessage.AppendResponse _)
                 && to.equals(leader));
   }
 

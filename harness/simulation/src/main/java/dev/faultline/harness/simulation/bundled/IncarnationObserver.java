@@ -279,7 +279,7 @@ abstract class IncarnationObserver implements HostedNode.Host {
   }
 
   private void emitEventsFor(Input input, Step step) {
-    if (input instanceof Input.Compact(long index, long unused)) {
+    if (input instanceof Input.Compact(long index, long _)) {
       emit((nanos, self) -> new IncarnationEvent.SavedSnapshot(nanos, self, index));
     } else if (input instanceof Input.SnapshotReceived(Snapshot snapshot)) {
       long index = snapshot.index();

@@ -93,7 +93,7 @@ public record LogEntry(
         case Command.Put(PutRequest request) -> of(request);
         case Command.DeleteRange(var request) -> new Write(request.getKey().toStringUtf8(), null);
         case Command.LeaseRevoke(var request) -> new Write("lease " + request.getID(), null);
-        case Command.LeaseExpiry(long id, var unused) -> new Write("lease " + id, null);
+        case Command.LeaseExpiry(long id, var _) -> new Write("lease " + id, null);
         case Command.Txn(TxnRequest request) -> of(request);
         case Command.ChangeMembers(MemberChange change) when !change.newMembers().isEmpty() ->
             new Write(MEMBERS, describe(change.newMembers()));

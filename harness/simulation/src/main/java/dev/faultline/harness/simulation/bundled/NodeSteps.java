@@ -90,7 +90,7 @@ abstract class NodeSteps {
   final void processCommon(NodeEvent event) {
     switch (event) {
       case NodeEvent.Started started -> addStepIfRestart(started);
-      case NodeEvent.Failed unused when markSeen("failure") -> diskSteps.addNewFiles();
+      case NodeEvent.Failed _ when markSeen("failure") -> diskSteps.addNewFiles();
       case IncarnationEvent.ApplyFailed failed -> {
         hasUnappliedEntry = true;
         addEssentialStep(

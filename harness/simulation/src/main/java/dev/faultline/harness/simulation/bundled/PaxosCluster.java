@@ -36,7 +36,7 @@ final class PaxosCluster {
     static Value of(Entry entry) {
       return new Value(
           entry.term(),
-          entry.payload() instanceof Payload.Command(ProposalId id, var unused) ? id : null);
+          entry.payload() instanceof Payload.Command(ProposalId id, var _) ? id : null);
     }
 
     @Override
@@ -72,7 +72,7 @@ final class PaxosCluster {
   void recordPromise(long number, NodeEvent promise) {
     highestPromiseByNode.merge(promise.node(), number, Math::max);
     promisesByNumber
-        .computeIfAbsent(number, unused -> new TreeMap<>())
+        .computeIfAbsent(number, _ -> new TreeMap<>())
         .putIfAbsent(promise.node(), promise);
   }
 
@@ -166,7 +166,7 @@ final class PaxosCluster {
     long slot = proposal.value().index();
     Set<String> acceptedBy =
         acceptorsBySlotBallot.computeIfAbsent(
-            new SlotBallot(slot, proposal.number()), unused -> new HashSet<>());
+            new SlotBallot(slot, proposal.number()), _ -> new HashSet<>());
     acceptedBy.add(node);
     if (acceptedBy.size() >= quorumSize) {
       recordChosenAndCheckAgreement(

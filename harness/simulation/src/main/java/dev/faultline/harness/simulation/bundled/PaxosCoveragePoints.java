@@ -131,9 +131,8 @@ final class PaxosCoveragePoints {
 
   private void onEffect(Effect effect, long commitIndex) {
     switch (effect) {
-      case Effect.Send(var unused, Message message) ->
-          onSend((MultiPaxosMessage) message, commitIndex);
-      case Effect.Apply(var unused, boolean duplicate) -> reportIf(Point.CHOSEN_TWICE, duplicate);
+      case Effect.Send(var _, Message message) -> onSend((MultiPaxosMessage) message, commitIndex);
+      case Effect.Apply(var _, boolean duplicate) -> reportIf(Point.CHOSEN_TWICE, duplicate);
       case Effect.Persist persist -> reportIf(Point.SNAPSHOT_INSTALLED, persist.snapshot() != null);
       default -> {}
     }

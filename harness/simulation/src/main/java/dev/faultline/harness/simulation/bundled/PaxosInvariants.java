@@ -29,7 +29,7 @@ final class PaxosInvariants extends IncarnationObserver {
   private final PaxosCluster cluster;
   private PersistentState lastWrittenState = new PersistentState(PaxosState.INITIAL, 0);
   private PersistentState durableState = lastWrittenState;
-  private PaxosCoveragePoints coveragePoints = new PaxosCoveragePoints(0, unused -> {});
+  private PaxosCoveragePoints coveragePoints = new PaxosCoveragePoints(0, _ -> {});
   private long lastLearnedTerm;
 
   PaxosInvariants(SimulatedMachine machine) {
@@ -106,7 +106,7 @@ final class PaxosInvariants extends IncarnationObserver {
     for (Effect effect : step.effects()) {
       switch (effect) {
         case Effect.Persist persist -> onPersist(persist);
-        case Effect.Apply(Entry entry, var unused) -> onLearned(entry);
+        case Effect.Apply(Entry entry, var _) -> onLearned(entry);
         default -> {}
       }
     }

@@ -112,11 +112,11 @@ final class RaftCoveragePoints {
       switch (input) {
         case Input.Receive(NodeId from, Message message) ->
             onReceive(from, (RaftMessage) message, status);
-        case Input.Read unused -> {
+        case Input.Read _ -> {
           readsInFlight++;
           onReadRequest(status);
         }
-        case Input.Compact unused -> hasSnapshot = true;
+        case Input.Compact _ -> hasSnapshot = true;
         case Input.SnapshotReceived(Snapshot snapshot) ->
             reportIf(Point.SNAPSHOT_LATE, snapshot.index() <= status.commitIndex());
         default -> {}
@@ -139,7 +139,7 @@ final class RaftCoveragePoints {
             Point.COMMIT_BEYOND_REQUEST,
             request.commitIndex() > end && status.lastLogIndex() > end);
       }
-      case RaftMessage.ReadIndexRequest unused -> onReadRequest(status);
+      case RaftMessage.ReadIndexRequest _ -> onReadRequest(status);
       default -> {}
     }
   }
@@ -202,15 +202,15 @@ final class RaftCoveragePoints {
                 && entry.term() < step.after().term()
                 && entry.index() > step.before().commitIndex());
       }
-      case Effect.ReadReady unused -> readsInFlight--;
-      case Effect.ReadDropped unused -> readsInFlight--;
+      case Effect.ReadReady _ -> readsInFlight--;
+      case Effect.ReadDropped _ -> readsInFlight--;
       default -> {}
     }
   }
 
   /** Returns whether the leader itself proposed the entry, as it does to promote a new member. */
   private static boolean isProposedByLeader(Entry entry) {
-    return entry.payload() instanceof Payload.Command(var id, var unused) && id.sequence() == 0;
+    return entry.payload() instanceof Payload.Command(var id, var _) && id.sequence() == 0;
   }
 
   private void onPersist(Effect.Persist persist) {
@@ -236,7 +236,7 @@ final class RaftCoveragePoints {
       }
       case RaftMessage.AppendResponse response ->
           reportIf(Point.LOG_MISMATCH, !response.accepted() && response.conflictIndex() > 0);
-      case RaftMessage.ForwardProposal(var unused, var command) -> onForward(command.id(), to);
+      case RaftMessage.ForwardProposal(var _, var command) -> onForward(command.id(), to);
       default -> {}
     }
   }

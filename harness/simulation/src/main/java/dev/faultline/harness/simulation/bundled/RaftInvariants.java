@@ -77,7 +77,7 @@ final class RaftInvariants extends IncarnationObserver {
     this.followerChecks = new FollowerLivenessChecks(node, cluster);
     BootState emptyState = new BootState(HardState.INITIAL, null, List.of(), 0);
     this.log = new RaftLogModel(emptyState, new RaftLogModel.Entries());
-    this.coveragePoints = new RaftCoveragePoints(emptyState, log, log, unused -> {});
+    this.coveragePoints = new RaftCoveragePoints(emptyState, log, log, _ -> {});
   }
 
   private record VoterAndTerm(String voter, long term) implements SafetyInvariant.Subject {
@@ -209,7 +209,7 @@ final class RaftInvariants extends IncarnationObserver {
                   reads.isConfirmed(to, response.token(), members)));
           reads.markAnswered(to, response.token());
         }
-        case Effect.SendSnapshot unused -> lastStepSendsSnapshot = true;
+        case Effect.SendSnapshot _ -> lastStepSendsSnapshot = true;
         default -> {}
       }
     }
@@ -297,13 +297,13 @@ final class RaftInvariants extends IncarnationObserver {
 
   private void onInput(Input input, boolean isLeader) {
     reads.onInput(input, isLeader, cluster.committedIndex());
-    if (input instanceof Input.Compact(long index, long unused)) {
+    if (input instanceof Input.Compact(long index, long _)) {
       log.writingSnapshot(false);
       log.recordCompaction(index);
     } else if (isLeader && input instanceof Input.Propose propose) {
       emitIfSelfRemoval(propose.command());
     } else if (isLeader
-        && input instanceof Input.Receive(var unused, RaftMessage.ForwardProposal forwarded)) {
+        && input instanceof Input.Receive(var _, RaftMessage.ForwardProposal forwarded)) {
       emitIfSelfRemoval(forwarded.command().command());
     }
   }
@@ -429,7 +429,7 @@ final class RaftInvariants extends IncarnationObserver {
   @Override
   void onEarlyAck(byte[] command) {
     for (Entry entry : lastWrittenEntries) {
-      if (entry.payload() instanceof Payload.Command(var unused, byte[] logged)
+      if (entry.payload() instanceof Payload.Command(var _, byte[] logged)
           && Arrays.equals(logged, command)) {
         emit((nanos, self) -> new RaftEvent.AcknowledgedEarly(nanos, self, LogEntry.of(entry)));
         cluster.recordEarlyAck(node, entry.index(), entry.term());
@@ -474,7 +474,7 @@ final class RaftInvariants extends IncarnationObserver {
       case RaftMessage.ReadIndexRequest request ->
           emit((nanos, self) ->
               new RaftEvent.RequestedReadIndex(nanos, self, to.name(), request.token()));
-      case SnapshotMessage.Part unused -> livenessChecks.onSnapshotSent(to);
+      case SnapshotMessage.Part _ -> livenessChecks.onSnapshotSent(to);
       default -> {}
     }
   }

@@ -134,7 +134,7 @@ final class RaftSteps extends NodeSteps {
             .flatMap(reply -> RaftMessageText.of(reply).stream())
             .toList();
     RaftMessageText.of(received.message())
-        .filter(unused -> mayBeCausedBySingleMessage())
+        .filter(_ -> mayBeCausedBySingleMessage())
         .ifPresent(text ->
             addEssentialStep(
                 received,

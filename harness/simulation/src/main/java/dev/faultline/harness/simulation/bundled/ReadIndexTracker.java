@@ -115,8 +115,7 @@ final class ReadIndexTracker {
       case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long requestTerm, long token))
           when isLeader && requestTerm == term ->
           pendingRequests.putIfAbsent(new ReadRequest(from, token), heartbeatRound);
-      case Input.Receive(var unused, RaftMessage.ReadIndexResponse unused2) ->
-          readIndexResponseCount++;
+      case Input.Receive(var _, RaftMessage.ReadIndexResponse unused2) -> readIndexResponseCount++;
       default -> {}
     }
   }

@@ -165,7 +165,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     var blockingCall = new BlockingCall<>(request);
     return connection
         .call(blockingCall::start, timeout)
-        .whenComplete((unused, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null && StageFailure.cause(failure) instanceof TimeoutException) {
             var unused2 = connection.call(blockingCall::cancel, timeout);
           }
@@ -185,7 +185,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
           new CallFailure(
               "UNAVAILABLE", String.valueOf(unreachable.getMessage()), unreachable.sent());
       case io.etcd.jetcd.common.exception.EtcdException etcdError -> CallFailure.of(etcdError);
-      case TimeoutException unused -> new CallFailure("DEADLINE_EXCEEDED", "", true);
+      case TimeoutException _ -> new CallFailure("DEADLINE_EXCEEDED", "", true);
       case Throwable defect -> new CallFailure("INTERNAL", "internal error: " + defect, true);
     };
   }

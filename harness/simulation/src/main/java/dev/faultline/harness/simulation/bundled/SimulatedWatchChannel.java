@@ -81,7 +81,7 @@ final class SimulatedWatchChannel implements WatchChannel {
 
   private void fetchResponse(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
     isFetching = true;
-    var unused =
+    var _ =
         connection
             .call(request, timeout)
             .whenComplete((response, failure) -> {
@@ -107,7 +107,7 @@ final class SimulatedWatchChannel implements WatchChannel {
     if (!isSending && !unsentRequests.isEmpty()) {
       WatchRequest request = unsentRequests.remove();
       isSending = true;
-      var unused =
+      var _ =
           connection
               .call(node -> nodeSide.handleRequest(node, request), timeout)
               .whenComplete((unused2, failure) -> {
@@ -155,7 +155,7 @@ final class SimulatedWatchChannel implements WatchChannel {
   public void close() {
     if (!isClosed) {
       isClosed = true;
-      var unused = connection.call(nodeSide::close, timeout);
+      var _ = connection.call(nodeSide::close, timeout);
     }
   }
 

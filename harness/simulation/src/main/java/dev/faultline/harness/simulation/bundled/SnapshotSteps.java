@@ -49,7 +49,7 @@ final class SnapshotSteps {
           addStepIfEarlierChunkRequested(request);
       case IncarnationEvent.SavedSnapshot stored -> onStored(stored);
       case IncarnationEvent.SentSnapshot sent -> {
-        if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
+        if (senders.computeIfAbsent(sent.peer(), _ -> new HashSet<>()).add(sent.node())) {
           sink.addStep(
               sent,
               defaultImportance,

@@ -48,10 +48,9 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
     Map<List<String>, List<NodeEvent.Sent>> bySenderAndText = new LinkedHashMap<>();
     for (NodeEvent.Sent sent : messages) {
       RaftMessageText.of(sent.message())
-          .filter(unused -> isRelevant(sent, messages))
+          .filter(_ -> isRelevant(sent, messages))
           .map(text -> List.of(sent.node(), text))
-          .ifPresent(
-              key -> bySenderAndText.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));
+          .ifPresent(key -> bySenderAndText.computeIfAbsent(key, _ -> new ArrayList<>()).add(sent));
     }
     List<StoryStep> steps = new ArrayList<>();
     bySenderAndText.forEach((key, all) -> {
@@ -83,12 +82,12 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
    */
   private boolean isRelevant(NodeEvent.Sent sent, List<NodeEvent.Sent> messages) {
     return switch (sent.message()) {
-      case RaftMessage.VoteRequest unused -> true;
-      case RaftMessage.VoteResponse unused -> true;
-      case RaftMessage.AppendRequest unused -> isBehind(sent.peer(), messages);
-      case SnapshotMessage.Part unused -> isBehind(sent.peer(), messages);
-      case RaftMessage.AppendResponse unused -> isBehind(sent.node(), messages);
-      case SnapshotMessage.Wanted unused -> isBehind(sent.node(), messages);
+      case RaftMessage.VoteRequest _ -> true;
+      case RaftMessage.VoteResponse _ -> true;
+      case RaftMessage.AppendRequest _ -> isBehind(sent.peer(), messages);
+      case SnapshotMessage.Part _ -> isBehind(sent.peer(), messages);
+      case RaftMessage.AppendResponse _ -> isBehind(sent.node(), messages);
+      case SnapshotMessage.Wanted _ -> isBehind(sent.node(), messages);
       default -> false;
     };
   }
@@ -106,7 +105,7 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
                       sent.node().equals(node)
                           && !response.accepted()
                           && !response.isToEarlierTerm();
-                  case RaftMessage.AppendRequest unused ->
+                  case RaftMessage.AppendRequest _ ->
                       sent.peer().equals(node)
                           && lastAppendNanos(node)
                               < lastAppendNanos(sent.node()) - LAG_THRESHOLD_NANOS;
@@ -138,9 +137,7 @@ record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos)
     }
     Map<String, List<String>> views = new LinkedHashMap<>();
     last.forEach((node, membership) ->
-        views
-            .computeIfAbsent(describeMembership(membership), unused -> new ArrayList<>())
-            .add(node));
+        views.computeIfAbsent(describeMembership(membership), _ -> new ArrayList<>()).add(node));
     return views.entrySet().stream()
         .map(view ->
             new StoryStep(

@@ -73,7 +73,7 @@ final class StoreComparator {
       long hash) {
     Store store = new Store(machine.node(), stateMachine.snapshot(), stateMachine.leaseIds(), hash);
     Store other =
-        firstSeen.computeIfAbsent(index, unused -> new HashMap<>()).putIfAbsent(invariant, store);
+        firstSeen.computeIfAbsent(index, _ -> new HashMap<>()).putIfAbsent(invariant, store);
     if (firstSeen.size() > MAX_RETAINED_INDEXES) {
       firstSeen.pollFirstEntry();
     }

@@ -48,7 +48,7 @@ final class VoteLedger {
       NodeEvent vote,
       Candidacy candidacy) {
     votesByCandidacy
-        .computeIfAbsent(candidacy, unused -> new TreeMap<>())
+        .computeIfAbsent(candidacy, _ -> new TreeMap<>())
         .putIfAbsent(vote.node(), vote);
   }
 

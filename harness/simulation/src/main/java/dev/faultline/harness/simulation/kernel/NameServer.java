@@ -53,7 +53,7 @@ public final class NameServer {
       try {
         Name host = Name.fromString(each.getKey(), Name.root);
         namesByReverseName.putIfAbsent(ReverseMap.fromAddress(each.getValue()), host);
-      } catch (TextParseException unused) {
+      } catch (TextParseException _) {
         // Compose allows longer names than DNS does. No query or answer can contain one.
       }
     }
@@ -115,7 +115,7 @@ public final class NameServer {
               && query.getSection(Section.QUESTION).size() == 1
               && query.getQuestion().getDClass() == DClass.IN;
       return isStandard ? query : null;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return null;
     }
   }

@@ -67,7 +67,7 @@ public final class Ports<S extends NetworkSocket> {
   }
 
   private void add(S socket, int port) {
-    socketsByPort.computeIfAbsent(port, unused -> new ArrayList<>()).add(socket);
+    socketsByPort.computeIfAbsent(port, _ -> new ArrayList<>()).add(socket);
   }
 
   /** Registers an accepted socket, which shares the port of its listening socket. */

@@ -35,13 +35,13 @@ public final class SocketPaths {
   public int bind(StreamSocket socket, byte[] name) {
     try {
       Files.createFile(toAbsolutePath(name));
-    } catch (FileAlreadyExistsException unused) {
+    } catch (FileAlreadyExistsException _) {
       return -Errno.EADDRINUSE;
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       return -Errno.ENOENT;
-    } catch (AccessDeniedException unused) {
+    } catch (AccessDeniedException _) {
       return -Errno.EACCES;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return -Errno.EIO;
     }
     int error = socket.bind(InetAddress.getLoopbackAddress(), 0);

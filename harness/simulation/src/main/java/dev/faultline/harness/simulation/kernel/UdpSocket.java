@@ -319,7 +319,7 @@ public final class UdpSocket extends NetworkSocket {
 
   @Override
   public int read(ByteBuffer to) {
-    return receive(to, unused -> {});
+    return receive(to, _ -> {});
   }
 
   @Override

@@ -191,7 +191,7 @@ public final class EventLoopClientHost extends ClientHost {
     ClientLoop.ClientSocket wire = loop.dial(server, listener);
     Runnable cancelTimer =
         loop.schedule(NodeProbes.TIMEOUT, () -> listener.connectionFailed("no connection in time"));
-    return accepted.whenComplete((unused, failure) -> {
+    return accepted.whenComplete((_, failure) -> {
       cancelTimer.run();
       wire.close();
     });

@@ -154,7 +154,7 @@ final class HealthMonitor {
           scheduler.after(
               check.timeout().toNanos(),
               () -> finishCheck(false, "the check timed out", countsFailure));
-      var unused =
+      var _ =
           command
               .onExit()
               .thenAccept(result -> {

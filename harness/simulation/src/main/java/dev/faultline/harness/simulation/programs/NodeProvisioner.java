@@ -151,7 +151,7 @@ final class NodeProvisioner {
   /** Returns the container of a node that {@linkplain #runsInContainer runs in one}. */
   NodeContainer prepareContainer(NodeAddresses node, boolean isUpgraded, boolean isErased)
       throws EnvironmentException, IOException {
-    var unused = createOutput(node.node());
+    var _ = createOutput(node.node());
     Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
     SystemDescription version = next == null ? system : next.system();
     SystemOptions versionOptions = next == null ? options : next.options();

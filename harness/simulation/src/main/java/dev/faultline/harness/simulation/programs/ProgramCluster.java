@@ -276,7 +276,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> startEmpty(String name) {
-    return erase(name).thenCompose(unused -> members.startJoining(name, List.of()));
+    return erase(name).thenCompose(_ -> members.startJoining(name, List.of()));
   }
 
   @Override
@@ -317,7 +317,7 @@ public final class ProgramCluster extends VirtualCluster {
               node.machine().makeWritesDurable();
               corruption.apply(node.dataDirectory()).ifPresent(damage::add);
             })
-        .thenApply(unused -> damage.stream().findFirst());
+        .thenApply(_ -> damage.stream().findFirst());
   }
 
   @Override
@@ -388,7 +388,7 @@ public final class ProgramCluster extends VirtualCluster {
     EventLoopHttp http =
         new EventLoopHttp(
             clientHost.forHttp(new ClientSockets(clientHost.network(), () -> ClientHost.NAME)));
-    return httpOperation.perform(node, http::send).whenComplete((unused, failure) -> http.close());
+    return httpOperation.perform(node, http::send).whenComplete((_, failure) -> http.close());
   }
 
   @Override
@@ -438,7 +438,7 @@ public final class ProgramCluster extends VirtualCluster {
       if (losesPower) {
         losePower(name);
       } else {
-        var unused = kill(name);
+        var _ = kill(name);
       }
     }
   }

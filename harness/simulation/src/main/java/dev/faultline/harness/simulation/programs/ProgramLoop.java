@@ -14,7 +14,7 @@ public class ProgramLoop extends SimulationLoop {
 
   /** Creates a loop for the tasks of {@code scheduler}. */
   public ProgramLoop(VirtualScheduler scheduler) {
-    super(scheduler, TASK_TIMEOUT, unused -> Optional.empty());
+    super(scheduler, TASK_TIMEOUT, _ -> Optional.empty());
   }
 
   @Override

@@ -64,7 +64,7 @@ record ProgramMembers(ProgramCluster cluster, BackgroundFaults faults)
   public CompletionStage<Void> startJoining(String name, List<String> memberNames) {
     try {
       cluster.node(name).prepareToJoin(memberNames, faults.rates());
-      return cluster.start(name).thenCompose(unused -> cluster.resume(name));
+      return cluster.start(name).thenCompose(_ -> cluster.resume(name));
     } catch (EnvironmentException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }

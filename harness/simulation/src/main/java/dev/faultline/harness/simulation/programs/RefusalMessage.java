@@ -43,7 +43,7 @@ final class RefusalMessage {
               .map(line -> line.replaceAll("\\p{Cc}", " ").strip())
               .toList();
       return lines.subList(Math.max(0, lines.size() - MAX_LOG_TAIL_LINES), lines.size());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return List.of();
     }
   }

@@ -89,7 +89,7 @@ public record RoleContainers(
         node.socks(),
         dataDirectory,
         node.clients(),
-        node.tls().map(unused -> TlsFiles.in(OUTPUT_MOUNT_POINT + "/" + TLS_DIRECTORY)),
+        node.tls().map(_ -> TlsFiles.in(OUTPUT_MOUNT_POINT + "/" + TLS_DIRECTORY)),
         node.morePorts(),
         node.joins());
   }

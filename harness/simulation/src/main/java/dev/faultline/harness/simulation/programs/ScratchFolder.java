@@ -279,7 +279,7 @@ public final class ScratchFolder implements AutoCloseable {
             lock.close();
           }
         }
-      } catch (AccessDeniedException unused) {
+      } catch (AccessDeniedException _) {
         return Optional.empty(); // It belongs to another user.
       } catch (NoSuchFileException | FileAlreadyExistsException e) {
         if (!Files.isDirectory(folder.resolveSibling(""))) {
@@ -302,9 +302,9 @@ public final class ScratchFolder implements AutoCloseable {
     }
     try (Stream<Path> entries = Files.list(folder)) {
       return !entries.allMatch(entry -> entry.endsWith(LOCK_FILE) || entry.endsWith(RUN_FOLDER));
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       return false;
-    } catch (AccessDeniedException | NotDirectoryException unused) {
+    } catch (AccessDeniedException | NotDirectoryException _) {
       return true;
     }
   }

@@ -65,7 +65,7 @@ public record SharedMapping(Path file, long inode, long position, long length, b
   private static Path toPathWithAsciiFallback(String text) {
     try {
       return Path.of(text);
-    } catch (InvalidPathException unused) { // The host's locale supports only ASCII.
+    } catch (InvalidPathException _) { // The host's locale supports only ASCII.
       return Path.of(CharMatcher.ascii().negate().replaceFrom(text, '?'));
     }
   }

@@ -56,8 +56,7 @@ final class SimulatedClientLauncher implements ClientLauncher {
     this.tls =
         context
             .certificates()
-            .map(unused ->
-                RunCertificates.clientFilesIn(scratch.forLinux().toVisible(sharedDirectory)));
+            .map(_ -> RunCertificates.clientFilesIn(scratch.forLinux().toVisible(sharedDirectory)));
     if (context.certificates().isPresent()) {
       context.certificates().get().writeClient(sharedDirectory);
     }
@@ -122,8 +121,8 @@ final class SimulatedClientLauncher implements ClientLauncher {
                   this::onExit,
                   () -> {}),
               number);
-      input.writeEnd().watch(unused -> scheduleTransfer());
-      output.watch(unused -> scheduleTransfer());
+      input.writeEnd().watch(_ -> scheduleTransfer());
+      output.watch(_ -> scheduleTransfer());
       machine.startWithStreams(input, output.writeEnd());
     }
 

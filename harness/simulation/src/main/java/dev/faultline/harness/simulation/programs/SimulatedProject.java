@@ -85,7 +85,7 @@ final class SimulatedProject implements StartOrder.Nodes {
     ProgramOutput output = new ProgramOutput(provisioner.outputDirectory(name));
     output.create(/* withHistories= */ true);
     List<TestCommand> commands =
-        new UnpackedServiceImages(unused -> node.container().image()).testCommands(definition);
+        new UnpackedServiceImages(_ -> node.container().image()).testCommands(definition);
     commandRunners.add(new ServiceCommands(service, commands, output));
   }
 

@@ -35,7 +35,7 @@ public record BinaryFunctions(List<StackFrame> entries, Set<String> inlined, boo
     SourceLines lines = new SourceLines();
     boolean resolves = hasDebugInfo && entries.size() <= MAX_RESOLVED_FUNCTIONS;
     if (resolves) {
-      var unused = lines.resolve(entries); // Runs addr2line once for all.
+      var _ = lines.resolve(entries); // Runs addr2line once for all.
     }
     return entries.stream()
         .map(each -> qualifiedName(resolves ? lines.resolve(List.of(each)).getLast() : each))

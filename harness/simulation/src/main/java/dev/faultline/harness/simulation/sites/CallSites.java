@@ -12,6 +12,7 @@ import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -266,7 +267,7 @@ public final class CallSites {
         patterns.add(each.failpoint.site());
       }
     }
-    return patterns;
+    return Collections.unmodifiableList(patterns);
   }
 
   // Random stalls.
@@ -288,7 +289,7 @@ public final class CallSites {
    * any.
    */
   public @Nullable Trigger onInstruction(String node, CallSite site) {
-    NamedSite named = byName.computeIfAbsent(site.name().toString(), unused -> new NamedSite(site));
+    NamedSite named = byName.computeIfAbsent(site.name().toString(), _ -> new NamedSite(site));
     named.count.calls().merge(node, 1L, Long::sum);
     return countAndFindTrigger(node, named, site.stack());
   }
@@ -302,8 +303,7 @@ public final class CallSites {
     if (fileKindsByPath.size() > MAX_STACKS) {
       fileKindsByPath.clear();
     }
-    String kind =
-        fileKindsByPath.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
+    String kind = fileKindsByPath.computeIfAbsent(file.toString(), _ -> CallSite.fileKind(file));
     Visit visit = onCall(node, new SiteKey(call.label(), kind, stack), call, 1);
     if (call == SiteCall.FSYNC) {
       visit.site.recorder.duringSync(
@@ -342,7 +342,7 @@ public final class CallSites {
   /** Counts a sync that a {@link BrokenSync} replaces. It has no crash points. */
   public void onBrokenSync(String node, Path file, List<StackFrame> stack) {
     SiteKey key = new SiteKey(SiteCall.FSYNC.label(), CallSite.fileKind(file), stack);
-    var unused = count(node, key, SiteCall.FSYNC, 1);
+    var _ = count(node, key, SiteCall.FSYNC, 1);
   }
 
   private NamedSite count(String node, SiteKey key, SiteCall call, long weight) {
@@ -371,7 +371,7 @@ public final class CallSites {
       if (!each.hasFired
           && each.calls.containsKey(node)
           && each.matchesBySiteName.computeIfAbsent(
-              site.name, unused -> currentSite.matches(each.failpoint.site()))
+              site.name, _ -> currentSite.matches(each.failpoint.site()))
           && (each.failpoint.state().isPresent()
               || each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call())) {
         candidates.add(each);
@@ -448,7 +448,7 @@ public final class CallSites {
       }
       if (cutsPowerDuringSync()) {
         scheduler.post(() -> {
-          var unused = scheduler.after(SYNC_BEFORE_POWER_LOSS.toNanos(), this::applyUnlessDisarmed);
+          var _ = scheduler.after(SYNC_BEFORE_POWER_LOSS.toNanos(), this::applyUnlessDisarmed);
         });
         return true;
       }

@@ -38,7 +38,7 @@ public final class FunctionCoverage implements NodeWatch {
 
   /** Returns the indexes of the functions that have run, to which the simulator adds. */
   public BitSet reached(BinaryFunctions functions) {
-    return binaries.computeIfAbsent(functions, unused -> new Progress()).reached;
+    return binaries.computeIfAbsent(functions, _ -> new Progress()).reached;
   }
 
   /**

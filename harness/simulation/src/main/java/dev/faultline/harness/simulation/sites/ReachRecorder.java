@@ -37,7 +37,7 @@ final class ReachRecorder {
       @Nullable String precedingFault) {
     add(new SiteReach(Timing.AFTER, null, 1, isOrdinary, precedingFault));
     Map<CrashState, Streak> streaks =
-        streaksByNode.computeIfAbsent(node, unused -> new EnumMap<>(CrashState.class));
+        streaksByNode.computeIfAbsent(node, _ -> new EnumMap<>(CrashState.class));
     for (Map.Entry<CrashState, Long> exposed : exposure.entrySet()) {
       Streak last = streaks.get(exposed.getKey());
       long oldest = exposed.getValue();

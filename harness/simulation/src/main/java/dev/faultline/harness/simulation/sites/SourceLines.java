@@ -51,7 +51,7 @@ public final class SourceLines {
     String output;
     try {
       output = new ExternalCommand(command, TIMEOUT).separateErrors().run().output();
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return;
     }
     // Each address is followed by two lines per function, innermost first: name and position.

@@ -50,7 +50,7 @@ public final class MachineSteps {
       case MachineEvent.FaultChanged fault ->
           sink.addStep(fault, Importance.BACKGROUND, fault.description());
       case LostPower lost -> {
-        powerCuts.computeIfAbsent(lost.node(), unused -> new ArrayList<>()).add(lost);
+        powerCuts.computeIfAbsent(lost.node(), _ -> new ArrayList<>()).add(lost);
         down.add(lost.node());
       }
       default -> {}

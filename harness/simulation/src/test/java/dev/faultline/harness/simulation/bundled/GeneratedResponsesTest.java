@@ -242,7 +242,7 @@ class GeneratedResponsesTest {
         throw new CallFailure("DEADLINE_EXCEEDED", "", true);
       }
       if (response instanceof PutResponse put && choice < 6) {
-        var unused =
+        var _ =
             apply(
                 CompactionRequest.newBuilder().setRevision(put.getHeader().getRevision()).build());
       }
@@ -268,7 +268,7 @@ class GeneratedResponsesTest {
       }
       String actual =
           etcd.range(range)
-              .handle((unused, error) ->
+              .handle((_, error) ->
                   error == null
                       ? "ANSWER"
                       : SimulatedEtcdTransport.toCallFailure(error).message().contains("future")

@@ -25,7 +25,7 @@ final class SharedMachines {
         Proxy.newProxyInstance(
             SimulatedMachine.class.getClassLoader(),
             new Class<?>[] {SimulatedMachine.class},
-            (unused, method, arguments) ->
+            (_, method, arguments) ->
                 switch (method.getName()) {
                   case "node" -> name;
                   case "report", "reached" -> name; // No test listens.

@@ -22,7 +22,7 @@ class EpollTest {
 
   private List<Long> reported(int maxEvents) {
     List<Long> reported = new ArrayList<>();
-    epoll.collectEvents(maxEvents, (unused, data, ready) -> reported.add(data));
+    epoll.collectEvents(maxEvents, (_, data, ready) -> reported.add(data));
     return reported;
   }
 

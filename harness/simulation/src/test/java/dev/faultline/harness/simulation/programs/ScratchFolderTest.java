@@ -64,7 +64,7 @@ class ScratchFolderTest {
     CompletableFuture<Void> otherSimulation =
         CompletableFuture.runAsync(() -> {
           for (int i = 0; i < 2_000; i++) {
-            var unused = folder.toFile().mkdir() && folder.toFile().delete();
+            var _ = folder.toFile().mkdir() && folder.toFile().delete();
           }
         });
 

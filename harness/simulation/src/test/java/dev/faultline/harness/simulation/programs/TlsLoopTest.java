@@ -37,7 +37,7 @@ class TlsLoopTest {
       server = ofServer.createSSLEngine();
       server.setUseClientMode(false);
       server.setNeedClientAuth(true);
-      server.setHandshakeApplicationProtocolSelector((unused, offered) -> offered.getFirst());
+      server.setHandshakeApplicationProtocolSelector((_, offered) -> offered.getFirst());
       SSLContext context = RunCertificates.forSimulation().client(new Random(seed));
       client =
           new TlsLoop(this, context, "h2").dial(InetSocketAddress.createUnresolved("n1", 1), this);

@@ -38,7 +38,7 @@ class CallSitesTest {
 
   private CallSites.Trigger fire(String failpoint) {
     sites.setCounting(true);
-    var unused = sites.arm("p1", FailpointText.parse(failpoint).failpoint(), List.of("n1"));
+    var _ = sites.arm("p1", FailpointText.parse(failpoint).failpoint(), List.of("n1"));
     CallSites.Trigger trigger =
         Objects.requireNonNull(
             sites.onFileCall("n1", SiteCall.FSYNC, Path.of("log"), List.of()).trigger());

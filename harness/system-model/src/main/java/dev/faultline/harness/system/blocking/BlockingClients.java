@@ -94,7 +94,7 @@ public final class BlockingClients<C> implements ClientFactory {
       Thread.interrupted(); // Some libraries skip closing if interrupted.
       try {
         connection.close();
-      } catch (Exception unused) {
+      } catch (Exception _) {
         // The connection was already broken.
       }
     }
@@ -212,14 +212,14 @@ public final class BlockingClients<C> implements ClientFactory {
   private void disconnect(C connection) {
     try {
       abandon(CompletableFuture.runAsync(() -> adapter.disconnect(connection), threads));
-    } catch (RejectedExecutionException unused) {
+    } catch (RejectedExecutionException _) {
       adapter.disconnect(connection);
     }
   }
 
   private void abandon(CompletableFuture<?> call) {
     breaker.callAbandoned();
-    var unused = call.whenComplete((result, failure) -> breaker.abandonedCallReturned());
+    var _ = call.whenComplete((result, failure) -> breaker.abandonedCallReturned());
   }
 
   /** Sends the operations of one process to one node, one after the other. */
@@ -288,7 +288,7 @@ public final class BlockingClients<C> implements ClientFactory {
       boolean isDefinite = phase.getAndSet(Phase.ABANDONED) == Phase.BEFORE_GATE;
       // If the call has just returned, its thread waits in our own pool.
       Optional<String> waitingMethod =
-          Optional.ofNullable(thread).flatMap(driverWaits::sample).filter(unused -> thread != null);
+          Optional.ofNullable(thread).flatMap(driverWaits::sample).filter(_ -> thread != null);
       C current = connection;
       if (current != null) {
         disconnect(current);

@@ -74,7 +74,7 @@ final class ObservedCall<C> implements BlockingClients.Gate {
           return error;
         }
       }
-    } catch (InterruptedException unused) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return Optional.empty();
@@ -106,7 +106,7 @@ final class ObservedCall<C> implements BlockingClients.Gate {
       C opened = adapter.connect(node);
       connection.set(opened);
       connected();
-      var unused = adapter.perform(opened, probe, this);
+      var _ = adapter.perform(opened, probe, this);
       exoneratesDriver = true;
     } catch (Exception e) {
       boolean isInDriver = (timer != null && timer.hasNeverWaited()) || waitingMethod.isPresent();

@@ -147,7 +147,7 @@ public abstract class StringStoreExecutor<X extends Exception> {
     }
     try {
       return Json.of(new BigDecimal(text.strip()).longValueExact());
-    } catch (ArithmeticException | NumberFormatException unused) {
+    } catch (ArithmeticException | NumberFormatException _) {
       return Json.of(text);
     }
   }

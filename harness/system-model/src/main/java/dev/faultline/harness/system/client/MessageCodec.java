@@ -106,7 +106,7 @@ record MessageCodec(
   }
 
   private static Exchange update(Operation operation, Request request) {
-    return new Exchange(request, unused -> operation.value(), null);
+    return new Exchange(request, _ -> operation.value(), null);
   }
 
   private static Exchange query(
@@ -122,7 +122,7 @@ record MessageCodec(
         workload.operations().contains(Operation.Transaction.class)
             ? transaction(List.of(new MicroOperation.Read(read.key()))).request()
             : keyed(workload == ProgramWorkload.UNIQUE_IDS ? "generate" : "read", read.key());
-    return new Exchange(request, unused -> Json.NULL, Json.NULL);
+    return new Exchange(request, _ -> Json.NULL, Json.NULL);
   }
 
   private Exchange customOperation(NamedOperation.Change change) {
@@ -241,7 +241,7 @@ record MessageCodec(
           }
           for (Json pair : Reply.elements(messages)) {
             byLog
-                .computeIfAbsent(key.substring(keyPrefix.length()), unused -> new ArrayList<>())
+                .computeIfAbsent(key.substring(keyPrefix.length()), _ -> new ArrayList<>())
                 .add(Reply.integers(new Json.Array(Reply.elements(pair, 2))));
           }
         });

@@ -60,7 +60,7 @@ final class ProgramClient implements Client {
   private CompletionStage<Outcome> sendWhenReady(ProgramConnection starting, Operation operation) {
     return TimedCall.withTimeout(
             pool.scheduler(), MAX_START_WAIT, "starting the client program", starting::ready)
-        .handle((unused, failure) ->
+        .handle((_, failure) ->
             // If this client was closed meanwhile, another one may have the process.
             starting.equals(connection) && starting.isReady()
                 ? send(starting, operation)

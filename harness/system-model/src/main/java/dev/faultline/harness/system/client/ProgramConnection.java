@@ -63,7 +63,7 @@ final class ProgramConnection {
       Request init,
       Duration timeout) {
     process = launch.apply(new ProcessListener());
-    var unused =
+    var _ =
         call(init, timeout, reply -> reply)
             .thenAccept(reply -> {
               if (reply.isError()) {

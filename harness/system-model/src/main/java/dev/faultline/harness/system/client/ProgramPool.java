@@ -97,7 +97,7 @@ public final class ProgramPool {
     List<String> nodes = List.copyOf(launches.keySet());
     long beginNanos = scheduler.nowNanos();
     return startIdle(nodes.getFirst(), timeout)
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             CompletableFuture.allOf(
                 IntStream.range(1, count)
                     .mapToObj(i -> startIdle(nodes.get(i % nodes.size()), timeout))
@@ -122,8 +122,7 @@ public final class ProgramPool {
     return CompletableFuture.allOf(
         IntStream.range(0, count)
             .mapToObj(i ->
-                startIdle(nodes.get(i % nodes.size()), restartTimeout)
-                    .exceptionally(unused -> false))
+                startIdle(nodes.get(i % nodes.size()), restartTimeout).exceptionally(_ -> false))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -176,7 +175,7 @@ public final class ProgramPool {
     all.add(connection);
     connection.start(
         listener -> launcher.start(launch, program.directory(), listener), init(node), timeout);
-    var unused =
+    var _ =
         connection
             .ready()
             .exceptionally(failure -> {
@@ -214,7 +213,7 @@ public final class ProgramPool {
     ProgramConnection connection = launch(node, timeout);
     return connection
         .ready()
-        .thenCompose(unused ->
+        .thenCompose(_ ->
             connection.call(
                 new Request("remove").with("prefix", Json.of(prefix)), timeout, reply -> reply))
         .thenAccept(reply -> {

@@ -26,7 +26,7 @@ record Reply(Map<String, Json> fields) {
           && message.get("body") instanceof Json.Obj(Map<String, Json> body)) {
         return new Reply(body);
       }
-    } catch (SyntaxException unused) {
+    } catch (SyntaxException _) {
       throw new InvalidReplyException(
           "printed a line that is not JSON (logs belong on standard error)");
     }

@@ -121,7 +121,7 @@ final class CookieJar {
     try {
       return Optional.of(LocalDateTime.parse(String.join(" ", fields.values()), DATE))
           .filter(date -> date.getYear() >= MIN_YEAR);
-    } catch (DateTimeParseException unused) {
+    } catch (DateTimeParseException _) {
       return Optional.empty();
     }
   }

@@ -60,7 +60,7 @@ public final class EventLoopHttp implements AutoCloseable {
     Runnable cancelTimer =
         loop.schedule(
             timeout, () -> connection.fail(new HttpTimeoutException("no response in time")));
-    var unused =
+    var _ =
         exchange.response.whenComplete((response, failure) -> {
           cancelTimer.run();
           if (exchange.response.isCancelled()) {

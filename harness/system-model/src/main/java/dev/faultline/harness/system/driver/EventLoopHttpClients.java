@@ -76,9 +76,7 @@ final class EventLoopHttpClients implements ClientFactory {
     NodeClient(String origin) {
       this.session =
           new HttpSession(
-              origin,
-              endpoints,
-              loginsByOrigin.computeIfAbsent(origin, unused -> new NodeLogins()));
+              origin, endpoints, loginsByOrigin.computeIfAbsent(origin, _ -> new NodeLogins()));
     }
 
     @Override
@@ -124,7 +122,7 @@ final class EventLoopHttpClients implements ClientFactory {
       // The first request's timer expires before this one, and knows whether the request was sent.
       send();
       Runnable cancelTimer = loop.schedule(timeout, () -> fail(TIMEOUT));
-      return outcome.whenComplete((unused, failure) -> {
+      return outcome.whenComplete((_, failure) -> {
         cancelTimer.run();
         pendingResponse.cancel(false);
       });
@@ -137,7 +135,7 @@ final class EventLoopHttpClients implements ClientFactory {
         return;
       }
       pendingResponse = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
-      var unused =
+      var _ =
           pendingResponse.whenComplete((response, failure) -> {
             if (failure == null) {
               onResponse(response);

@@ -66,7 +66,7 @@ interface HttpCapture {
         return Optional.of(body.at(pointer))
             .filter(found -> found.isString() || found.isNumber() || found.isBoolean())
             .map(found -> new CapturedValue(found.asString(), found.isString()));
-      } catch (JacksonException unused) {
+      } catch (JacksonException _) {
         return Optional.empty();
       }
     };

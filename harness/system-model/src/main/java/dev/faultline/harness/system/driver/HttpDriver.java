@@ -497,7 +497,7 @@ public record HttpDriver(
   Map<String, String> argumentsOf(Operation operation) {
     Map<String, String> arguments = new LinkedHashMap<>(SystemFileRules.argumentsOf(operation));
     if (!prefix.isEmpty()) {
-      arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));
+      arguments.computeIfPresent("key", (_, key) -> HttpKeyspace.prefixed(prefix, key));
     }
     return arguments;
   }

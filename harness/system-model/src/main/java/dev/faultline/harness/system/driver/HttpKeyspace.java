@@ -89,7 +89,7 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
     NodeFailover.tryEach(
         endpoints,
         "could not remove the keys under " + driver.prefix(),
-        (unused, node) -> {
+        (_, node) -> {
           int status = driver.sendBlocking(node, remove, REMOVE_TIMEOUT).statusCode();
           if (status / 100 != 2 && status != NOT_FOUND) { // There may have been none.
             throw new IOException(node + " responded with HTTP status " + status);

@@ -109,7 +109,7 @@ record HttpLogin(HttpSequence requests, HttpStatuses expired) {
       String withoutQuery = location.replaceFirst("[?#].*", "");
       URI target = withoutQuery.isEmpty() ? request : request.resolve(withoutQuery);
       return Optional.ofNullable(target.getRawPath()).map(HttpLogin::barePath);
-    } catch (IllegalArgumentException unused) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

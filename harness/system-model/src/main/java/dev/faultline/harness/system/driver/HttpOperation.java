@@ -115,7 +115,7 @@ final class HttpOperation {
     if (operation instanceof Operation.CompareAndSet) {
       inPath.computeIfPresent(
           HttpDriver.VERSION_VARIABLE,
-          (unused, version) -> URLEncoder.encode(version, StandardCharsets.UTF_8));
+          (_, version) -> URLEncoder.encode(version, StandardCharsets.UTF_8));
     }
     // After a redirect, the remaining requests go to the node that has answered.
     uri =
@@ -453,7 +453,7 @@ final class HttpOperation {
   /** Maps the response to an operation on a key, a list or a counter. */
   private Outcome storeOutcome(HttpReply response) {
     Outcome outcome = builtInOperationOutcome(operation, response);
-    if (!(outcome instanceof Outcome.Ok(Json seen, var unused))) {
+    if (!(outcome instanceof Outcome.Ok(Json seen, var _))) {
       return outcome;
     }
     boolean isMissing = seen instanceof Json.Null;
@@ -489,7 +489,7 @@ final class HttpOperation {
             ? driver.objects().listMapper(outcomeMapper, response, hasReadNumber.get())
             : outcomeMapper;
     Outcome outcome = mapper.outcome(sentOperation, response);
-    if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
+    if (!sentOperation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var _))) {
       return outcome;
     }
     List<Json> values = seen instanceof Json.Array(List<Json> elements) ? elements : List.of(seen);

@@ -178,7 +178,7 @@ record HttpOutcomeMapper(
       return Optional.of(JSON.readTree(response.body()).at(versionLocation))
           .filter(found -> found.isValueNode() && !found.isNull())
           .map(JsonNode::asString);
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       return Optional.empty();
     }
   }
@@ -203,7 +203,7 @@ record HttpOutcomeMapper(
         }
         values.add(found.isNull() ? Json.NULL : StringStoreExecutor.parseNumber(found.asString()));
       }
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       return missingListFailure(response);
     }
     return new Outcome.Ok(new Json.Array(values), null);
@@ -244,7 +244,7 @@ record HttpOutcomeMapper(
       JsonNode found;
       try {
         found = JSON.readTree(text).at(valuePointer);
-      } catch (JacksonException unused) {
+      } catch (JacksonException _) {
         return mayBeTruncated(response.headers())
             ? unreadable(text)
             : new Outcome.Ok(Json.of(text), null);
@@ -279,7 +279,7 @@ record HttpOutcomeMapper(
     try {
       JSON.readTree(response.body());
       return false;
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       return true;
     }
   }

@@ -54,7 +54,7 @@ record HttpReplica(Request request, String position, String data) {
     JsonNode body;
     try {
       body = JSON.readTree(response.body());
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       return unreadableOutcome("the response is not JSON");
     }
     for (String pointer : List.of(position, data)) {

@@ -65,7 +65,7 @@ final class HttpSender implements BlockingClients.Adapter<HttpSession> {
     return new HttpSession(
         origin(node),
         endpoints,
-        loginsByOrigin.computeIfAbsent(origin(node), unused -> new NodeLogins()));
+        loginsByOrigin.computeIfAbsent(origin(node), _ -> new NodeLogins()));
   }
 
   /** Returns the scheme, host and port of the node's URLs. */

@@ -76,7 +76,7 @@ public record HttpTemplate(Map<String, String> arguments, Map<String, CapturedVa
   String header(String template) {
     return fill(
         template,
-        (value, unused) -> {
+        (value, _) -> {
           Preconditions.checkArgument(
               HEADER_VALUE.matcher(value.text()).matches(),
               "a captured value or an environment variable has characters that a header cannot contain");
@@ -90,11 +90,10 @@ public record HttpTemplate(Map<String, String> arguments, Map<String, CapturedVa
       return fill(template, HttpTemplate::escapeJson);
     }
     if (template.startsWith("<")) {
-      return fill(
-          template, (value, unused) -> XmlEscapers.xmlAttributeEscaper().escape(value.text()));
+      return fill(template, (value, _) -> XmlEscapers.xmlAttributeEscaper().escape(value.text()));
     }
     return fill(
-        template, (value, unused) -> isForm(template) ? percentEncode(value.text()) : value.text());
+        template, (value, _) -> isForm(template) ? percentEncode(value.text()) : value.text());
   }
 
   private static String escapeJson(CapturedValue value, String before) {

@@ -209,7 +209,7 @@ public record SqlDriver(
         if (driver.acceptsURL(url.value().replaceAll("\\{clients?}", "127.0.0.1:1"))) {
           return driver;
         }
-      } catch (SQLException unused) {
+      } catch (SQLException _) {
         // This driver does not support the URL.
       }
     }
@@ -226,7 +226,7 @@ public record SqlDriver(
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return clients(endpoints, timeout, unused -> {}, new TableSetup());
+    return clients(endpoints, timeout, _ -> {}, new TableSetup());
   }
 
   @Override

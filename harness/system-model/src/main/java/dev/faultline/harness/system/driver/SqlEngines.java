@@ -39,7 +39,7 @@ final class SqlEngines {
       try (Statement statement = database.createStatement();
           ResultSet tables = statement.executeQuery(TABLES_WITHOUT_TRANSACTIONS)) {
         answer &= !tables.next();
-      } catch (SQLException unused) {
+      } catch (SQLException _) {
         return false;
       }
     }

@@ -127,7 +127,7 @@ record SqlKeyspace(
     NodeFailover.tryEach(
         endpoints,
         "could not drop the schema " + names.schema() + " or the tables with that prefix",
-        (unused, node) -> { // On a standby this fails, and the next node is tried.
+        (_, node) -> { // On a standby this fails, and the next node is tried.
           try (Connection database = driver.connect(node, endpoints)) {
             if (!schema.drop(database)) {
               dropObjects(database);

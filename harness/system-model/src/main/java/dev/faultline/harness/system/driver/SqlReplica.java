@@ -54,7 +54,7 @@ public record SqlReplica(String position, String dump) {
       Map<String, List<String>> byName = new TreeMap<>();
       for (List<String> row : queryRows(statement, dump)) {
         byName
-            .computeIfAbsent(row.getFirst(), unused -> new ArrayList<>())
+            .computeIfAbsent(row.getFirst(), _ -> new ArrayList<>())
             .add(String.join(", ", row.subList(Math.min(1, row.size() - 1), row.size())));
       }
       Map<String, String> contents = new TreeMap<>();

@@ -194,7 +194,7 @@ final class SqlTransactions implements BlockingClients.Adapter<Connection> {
     try {
       database.rollback();
       return true;
-    } catch (SQLException unused) {
+    } catch (SQLException _) {
       return false;
     }
   }
@@ -203,7 +203,7 @@ final class SqlTransactions implements BlockingClients.Adapter<Connection> {
   public void disconnect(Connection database) {
     try {
       database.abort(Runnable::run);
-    } catch (SQLException unused) {
+    } catch (SQLException _) {
       // Already closed.
     }
   }
@@ -230,7 +230,7 @@ final class SqlTransactions implements BlockingClients.Adapter<Connection> {
         }
         database.commit();
         done = true;
-      } catch (SQLException unused) {
+      } catch (SQLException _) {
         database.rollback(); // For example on a standby, which gets the tables by replication.
       }
     }

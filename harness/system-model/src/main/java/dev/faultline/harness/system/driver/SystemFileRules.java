@@ -218,7 +218,7 @@ public record SystemFileRules(
           .ifPresent(each ->
               commands.computeIfPresent(
                   each.operation(),
-                  (unused, command) ->
+                  (_, command) ->
                       command.capturedVariables().contains(each.argument())
                           ? command.recording(each.argument())
                           : command));
@@ -431,7 +431,7 @@ public record SystemFileRules(
     if (declared instanceof YamlNode.Items(String location, List<YamlNode> items)) {
       List<String> choices = new ArrayList<>();
       for (YamlNode item : items) {
-        if (!(item instanceof YamlNode.Text(var unused, String text, var unused2))) {
+        if (!(item instanceof YamlNode.Text(var _, String text, var unused2))) {
           throw item.error("the values of an argument must be strings or numbers");
         }
         choices.add(text);
@@ -439,7 +439,7 @@ public record SystemFileRules(
       if (choices.isEmpty()) {
         throw new UserError(location, "this argument has no values; add at least one");
       }
-      return (random, unused) -> choices.get(random.nextInt(choices.size()));
+      return (random, _) -> choices.get(random.nextInt(choices.size()));
     }
     if (!(declared instanceof YamlNode.Text text)) {
       throw declared.error("an argument must be a range such as 1..5, a list, or a single value");
@@ -449,14 +449,14 @@ public record SystemFileRules(
     }
     Matcher range = RANGE.matcher(text.value());
     if (!range.matches()) {
-      return (unused, unused2) -> text.value();
+      return (_, unused2) -> text.value();
     }
     long min = Long.parseLong(range.group(1));
     long max = Long.parseLong(range.group(2));
     if (max < min) {
       throw text.error("the range '" + text.value() + "' is empty; put the smaller number first");
     }
-    return (random, unused) -> Long.toString(random.nextLong(min, max + 1));
+    return (random, _) -> Long.toString(random.nextLong(min, max + 1));
   }
 
   /** Returns the workload, or empty if the file defines no rules. */

@@ -32,7 +32,7 @@ final class ApiMessageText {
               ? printer.printToString(UnknownFieldSet.parseFrom(message)).strip()
               : printer.printToString(DynamicMessage.parseFrom(type, message)).strip();
       return IDENTIFIERS.matcher(text).replaceAll("");
-    } catch (InvalidProtocolBufferException unused) {
+    } catch (InvalidProtocolBufferException _) {
       return ByteText.of(message); // It may be compressed.
     }
   }

@@ -46,12 +46,12 @@ final class EtcdChannels implements EtcdAdminTransport {
     if (endpoint == null) {
       return CompletableFuture.failedFuture(new IllegalArgumentException("unknown node " + node));
     }
-    ManagedChannel channel = connections.computeIfAbsent(node, unused -> connect(endpoint));
+    ManagedChannel channel = connections.computeIfAbsent(node, _ -> connect(endpoint));
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(
             Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS);
     return BlockingProbe.ask(() -> ClientCalls.blockingUnaryCall(channel, method, options, request))
-        .whenComplete((unused, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null && connections.remove(node, channel)) {
             channel.shutdown(); // Other calls in flight on it may still complete.
           }

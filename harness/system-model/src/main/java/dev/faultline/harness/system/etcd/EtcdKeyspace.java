@@ -60,7 +60,7 @@ record EtcdKeyspace(EtcdScope scope, @Nullable SSLContext tls) implements Keyspa
       NodeFailover.tryEach(
           endpoints,
           "could not remove the keys and leases of " + scope.prefix().toStringUtf8(),
-          (node, unused) -> {
+          (node, _) -> {
             // Once a node has applied the deletion, it also knows every lease granted before it.
             etcd.call(node, KVGrpc.getDeleteRangeMethod(), delete, TIMEOUT)
                 .toCompletableFuture()

@@ -213,7 +213,7 @@ public final class EtcdMembership implements Membership {
     Optional<Long> known = cachedId(node);
     return known.isPresent()
         ? CompletableFuture.completedFuture(known)
-        : listMembersAndCacheIds(viaNode).thenApply(unused -> cachedId(node));
+        : listMembersAndCacheIds(viaNode).thenApply(_ -> cachedId(node));
   }
 
   /**
@@ -224,7 +224,7 @@ public final class EtcdMembership implements Membership {
     CompletionStage<Optional<Long>> id =
         isSoleOperator
             ? cachedOrListedId(viaNode, node)
-            : listMembersAndCacheIds(viaNode).thenApply(unused -> cachedId(node));
+            : listMembersAndCacheIds(viaNode).thenApply(_ -> cachedId(node));
     return id.thenCompose(found -> requireListedId(found, viaNode, node));
   }
 
@@ -272,7 +272,7 @@ public final class EtcdMembership implements Membership {
   @Override
   public CompletionStage<Void> add(String viaNode, String node) {
     return idOf(viaNode, node)
-        .handle((id, unused) -> id != null)
+        .handle((id, _) -> id != null)
         .thenCompose(isListed ->
             isListed
                 ? CompletableFuture.completedFuture(null)
@@ -309,7 +309,7 @@ public final class EtcdMembership implements Membership {
    */
   private static CompletionStage<Void> ignoringError(
       String messageSuffix, CompletionStage<?> call) {
-    return call.<Void>thenApply(unused -> null)
+    return call.<Void>thenApply(_ -> null)
         .exceptionallyCompose(failure ->
             String.valueOf(failure.getMessage()).endsWith(messageSuffix)
                 ? CompletableFuture.completedFuture(null)

@@ -88,7 +88,7 @@ final class EtcdRaftDecoder {
     EtcdRaftDecoder decoder = new EtcdRaftDecoder(body);
     try {
       decoder.decode(requestPath);
-    } catch (BufferUnderflowException | InvalidProtocolBufferException unused) {
+    } catch (BufferUnderflowException | InvalidProtocolBufferException _) {
       // The rest is incomplete, or belongs to another system that uses the same path.
     }
     return decoder.messages;
@@ -190,7 +190,7 @@ final class EtcdRaftDecoder {
           return REQUESTS.get(i) + " " + ApiMessageText.of(REQUESTS.get(i) + "Request", fields);
         }
       }
-    } catch (InvalidProtocolBufferException unused) {
+    } catch (InvalidProtocolBufferException _) {
       // Other systems use etcd's transport with their own commands.
     }
     return bytesField(entry, 4).isEmpty()

@@ -69,7 +69,7 @@ final class DriverClasses {
         found -> {
           try {
             return found.getConstructor(Map.class).newInstance(options);
-          } catch (NoSuchMethodException unused) {
+          } catch (NoSuchMethodException _) {
             return found.getConstructor().newInstance().with(options);
           }
         });
@@ -164,9 +164,9 @@ final class DriverClasses {
   private static boolean runsSuccessfully(ExternalCommand maven) {
     try {
       return maven.run().exitCode() == 0;
-    } catch (ExternalCommand.TimedOutException | InterruptedIOException unused) {
+    } catch (ExternalCommand.TimedOutException | InterruptedIOException _) {
       return false;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       throw new UserError(
           new EnvironmentException(
               "Maven is required to download this system's libraries, but 'mvn' is not on the PATH",
@@ -213,7 +213,7 @@ final class DriverClasses {
         ? new URLClassLoader(name, urls, parent)
         : CACHED_LOADERS.computeIfAbsent(
             List.of(ancestor, Arrays.toString(urls)),
-            unused -> new URLClassLoader(name, urls, ancestor));
+            _ -> new URLClassLoader(name, urls, ancestor));
   }
 
   /**

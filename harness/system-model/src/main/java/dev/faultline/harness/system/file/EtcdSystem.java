@@ -130,7 +130,7 @@ public final class EtcdSystem extends EtcdServer implements VersionedSystem, Ins
       ExternalCommand command = new ExternalCommand(List.of(program, "--version"), VERSION_TIMEOUT);
       Matcher version = VERSION.matcher(command.run().output());
       return version.find() ? version.group(1) : UNKNOWN_VERSION;
-    } catch (ExternalCommand.TimedOutException unused) {
+    } catch (ExternalCommand.TimedOutException _) {
       return UNKNOWN_VERSION;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

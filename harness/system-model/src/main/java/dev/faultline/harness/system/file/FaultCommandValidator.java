@@ -53,8 +53,7 @@ public final class FaultCommandValidator {
             "faults",
             "a 'members' command uses {data}, which is a path inside the container, but the command runs on this machine; remove {data}, or use --cluster process");
       }
-      List<String> unused =
-          MemberCommands.arguments(command, "127.0.0.1:1", placeholderNode(dataDirectory));
+      var _ = MemberCommands.arguments(command, "127.0.0.1:1", placeholderNode(dataDirectory));
     }
   }
 

@@ -183,7 +183,7 @@ record FileDefinedFault(
     }
     try {
       perform(action, node);
-    } catch (FileFaultAction.NotFoundException unused) {
+    } catch (FileFaultAction.NotFoundException _) {
       // The fault has already ended.
     }
   }
@@ -271,7 +271,7 @@ record FileDefinedFault(
   private static Optional<String> rejectUnknownDataDirectory(List<FileFaultAction> actions) {
     return commandsUsingDataDirectory(actions)
         .findAny()
-        .map(unused ->
+        .map(_ ->
             "it uses {data}, which --cluster existing does not provide; write the path itself");
   }
 

@@ -137,7 +137,7 @@ sealed interface FileFaultAction {
 
     @Override
     public void validate(FaultedNode node) {
-      List<String> unused = arguments(node, Maps.toMap(NODE_ID_VARIABLES, handle -> handle));
+      List<String> _ = arguments(node, Maps.toMap(NODE_ID_VARIABLES, handle -> handle));
     }
 
     /** Returns the arguments of the process, which for a shell command begin with the shell. */

@@ -118,7 +118,7 @@ public final class HttpMaintenance implements Maintenance {
             for (URI other : uris.subList(1, uris.size())) {
               attempt =
                   attempt.exceptionallyCompose(
-                      unused -> sendAndReadBody(sender, request.method(), other, body));
+                      _ -> sendAndReadBody(sender, request.method(), other, body));
             }
             return attempt;
           });
@@ -177,7 +177,7 @@ public final class HttpMaintenance implements Maintenance {
       if (!value.isMissingNode()) {
         return value.isString() ? value.asString() : value.toString();
       }
-    } catch (JacksonException unused) {
+    } catch (JacksonException _) {
       // A response that is not JSON lacks the value too.
     }
     throw rejectionException(

@@ -103,7 +103,7 @@ final class HuntProfileReader {
       if (duration.compareTo(MIN_DURATION) >= 0 && duration.compareTo(MAX_DURATION) <= 0) {
         return duration;
       }
-    } catch (PlanException unused) {
+    } catch (PlanException _) {
       // Reported below, with the position in the file.
     }
     throw text.error("'" + text.value() + "' is not a duration from 10ms to 1h");

@@ -64,8 +64,8 @@ record MemberCommands(
     @Override
     public Membership connect(
         Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-      return withExecutor((arguments, unused) ->
-              BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run))
+      return withExecutor(
+              (arguments, _) -> BlockingProbe.ask(new LocalCommand(arguments, Path.of("."))::run))
           .connect(endpoints, nodes);
     }
 
@@ -117,7 +117,7 @@ record MemberCommands(
   @Override
   public CompletionStage<Void> promote(String viaNode, String node) {
     return run(templates.promote(), viaNode, node)
-        .thenCompose(unused -> members(viaNode))
+        .thenCompose(_ -> members(viaNode))
         .thenAccept(members -> {
           if (!members.getOrDefault(node, false)) {
             throw new CompletionException(

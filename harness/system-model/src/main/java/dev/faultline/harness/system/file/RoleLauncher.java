@@ -112,17 +112,17 @@ record RoleLauncher(RoleDefinition role, boolean hasClients, Predicate<String> i
   private SystemOptions optionsForRole(SystemOptions options, List<String> replacementArguments) {
     return replace(
         options,
-        options.image().filter(unused -> hasClients).or(role.entry()::image),
+        options.image().filter(_ -> hasClients).or(role.entry()::image),
         replacementArguments);
   }
 
   private SystemOptions replace(
       SystemOptions options, Optional<String> image, List<String> replacementArguments) {
     return new SystemOptions(
-        options.deviation().filter(unused -> hasClients),
+        options.deviation().filter(_ -> hasClients),
         options.heartbeat(),
         options.electionTimeout(),
-        options.program().filter(unused -> hasClients),
+        options.program().filter(_ -> hasClients),
         image,
         replacementArguments,
         options.simulatedAs(),

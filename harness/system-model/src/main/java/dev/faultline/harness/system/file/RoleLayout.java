@@ -99,7 +99,7 @@ public final class RoleLayout {
             role.location(), "'" + role.name() + "' is also the name of a node; rename the role");
       }
     }
-    var unused = layout.inStartOrder();
+    var _ = layout.inStartOrder();
     return Optional.of(layout);
   }
 
@@ -162,7 +162,7 @@ public final class RoleLayout {
     YamlNode content;
     try {
       content = EnvironmentReferences.resolve(YamlNode.read(file));
-    } catch (NoSuchFileException unused) {
+    } catch (NoSuchFileException _) {
       throw reference.error(TextFile.notFoundMessage(file));
     } catch (IOException e) {
       throw reference.error(file + " cannot be read: " + e.getMessage());

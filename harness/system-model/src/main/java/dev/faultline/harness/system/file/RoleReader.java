@@ -290,7 +290,7 @@ record RoleReader(
   }
 
   private SystemDescription findRegisteredSystem(RoleLayout.Entry role) {
-    var unused = optionValues(role);
+    var _ = optionValues(role);
     YamlNode.Text name = role.keys().text(RoleLayout.SYSTEM).orElseThrow();
     try {
       return Systems.discover(loader).named(name.value());

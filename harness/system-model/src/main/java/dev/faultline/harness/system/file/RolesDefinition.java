@@ -69,7 +69,7 @@ record RolesDefinition(
             file.name(), file.description(), file.version(), file.facts(), clients.deviations()),
         new Roles(layout.nodes(), placements, layout.clientNodes(), true),
         described,
-        unused -> stages,
+        _ -> stages,
         rules.map(queries::onEveryNode),
         topLevel.huntVariants(),
         Abilities.of(tls, faults, queries));
@@ -143,7 +143,7 @@ record RolesDefinition(
     for (RoleDefinition role : roles) {
       String system = role.system().name();
       for (FaultProvider fault : faultsOf(role)) {
-        if (!systemByFault.computeIfAbsent(fault.name(), unused -> system).equals(system)) {
+        if (!systemByFault.computeIfAbsent(fault.name(), _ -> system).equals(system)) {
           throw new UserError(
               role.entry().location(),
               "two roles define the fault '" + fault.name() + "'; rename one of the faults");

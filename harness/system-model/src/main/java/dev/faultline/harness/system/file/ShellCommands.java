@@ -114,7 +114,7 @@ final class ShellCommands {
       String name =
           isVerbatim
               ? ""
-              : variables.computeIfAbsent(value.text, unused -> "faultline_" + variables.size());
+              : variables.computeIfAbsent(value.text, _ -> "faultline_" + variables.size());
       String expansion = "${" + name + "}";
       String word = inPlace ? quoted(value.text) : '"' + expansion + '"';
       value.text =

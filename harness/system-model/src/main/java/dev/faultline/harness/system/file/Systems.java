@@ -71,7 +71,7 @@ public final class Systems {
     }
     try {
       return NearestName.matchNormalized(name, names.apply(ofClassPath())).orElse(name);
-    } catch (UserError unused) {
+    } catch (UserError _) {
       return name; // The later lookup of the system reports the error.
     }
   }

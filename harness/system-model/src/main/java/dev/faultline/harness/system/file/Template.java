@@ -100,17 +100,17 @@ record Template(String text, Map<String, String> fileVariables) {
 
   private static Map<String, BiFunction<NodeAddresses, SystemOptions, String>> scalarVariables() {
     Map<String, BiFunction<NodeAddresses, SystemOptions, String>> all = new LinkedHashMap<>();
-    all.put("node", (node, unused) -> node.node());
-    all.put("index", (node, unused) -> oneBasedNodeIndex(node.node(), node));
-    all.put("nodes", (node, unused) -> "" + node.peers().size());
-    all.put("data", (node, unused) -> node.dataDirectory());
-    List.of(HERE, LIBRARIES, DRIVER, VERSION).forEach(of -> all.put(of, (unused, unused2) -> ""));
-    all.put("heartbeat.ms", (unused, options) -> "" + options.heartbeat().toMillis());
-    all.put("election.ms", (unused, options) -> "" + options.electionTimeout().toMillis());
-    all.put("scheme", (node, unused) -> scheme(node));
-    all.put(TLS + "certificate", (node, unused) -> tlsFiles(node).certificate());
-    all.put(TLS + "key", (node, unused) -> tlsFiles(node).key());
-    all.put(TLS + "authority", (node, unused) -> tlsFiles(node).authority());
+    all.put("node", (node, _) -> node.node());
+    all.put("index", (node, _) -> oneBasedNodeIndex(node.node(), node));
+    all.put("nodes", (node, _) -> "" + node.peers().size());
+    all.put("data", (node, _) -> node.dataDirectory());
+    List.of(HERE, LIBRARIES, DRIVER, VERSION).forEach(of -> all.put(of, (_, unused2) -> ""));
+    all.put("heartbeat.ms", (_, options) -> "" + options.heartbeat().toMillis());
+    all.put("election.ms", (_, options) -> "" + options.electionTimeout().toMillis());
+    all.put("scheme", (node, _) -> scheme(node));
+    all.put(TLS + "certificate", (node, _) -> tlsFiles(node).certificate());
+    all.put(TLS + "key", (node, _) -> tlsFiles(node).key());
+    all.put(TLS + "authority", (node, _) -> tlsFiles(node).authority());
     Map<String, Function<NodeAddresses, InetSocketAddress>> addresses = new LinkedHashMap<>();
     addresses.put("client", NodeAddresses::client);
     addresses.put("peer", NodeAddresses::peer);
@@ -118,9 +118,9 @@ record Template(String text, Map<String, String> fileVariables) {
     addresses.put("advertised", NodeAddresses::advertised);
     addresses.put("advertised-client", NodeAddresses::advertisedClient);
     addresses.forEach((name, of) -> {
-      all.put(name, (node, unused) -> NodeAddresses.text(of.apply(node)));
-      all.put(name + ".host", (node, unused) -> host(of.apply(node)));
-      all.put(name + PORT, (node, unused) -> "" + of.apply(node).getPort());
+      all.put(name, (node, _) -> NodeAddresses.text(of.apply(node)));
+      all.put(name + ".host", (node, _) -> host(of.apply(node)));
+      all.put(name + PORT, (node, _) -> "" + of.apply(node).getPort());
     });
     return all;
   }

@@ -102,7 +102,7 @@ public final class FakeTime {
             return Optional.of(architecture.resolve(LIBRARY));
           }
         }
-      } catch (IOException unused) {
+      } catch (IOException _) {
         // This directory does not exist; try the next.
       }
     }

@@ -52,7 +52,7 @@ public final class MonotonicSleep {
         Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
       }
       return Optional.of(library);
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

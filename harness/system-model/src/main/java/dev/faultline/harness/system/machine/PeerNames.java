@@ -58,7 +58,7 @@ public final class PeerNames {
   private static Optional<String> machine() {
     try {
       return Optional.of(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
-    } catch (IOException unused) { // Not Linux.
+    } catch (IOException _) { // Not Linux.
       return Optional.empty();
     }
   }

@@ -143,7 +143,7 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
       String node = query.node().isEmpty() ? route.next(query.name()) : query.node();
       lastQueriedNode = node;
       return roleClients
-          .computeIfAbsent(query.role() + " " + node, unused -> route.clients().open(node))
+          .computeIfAbsent(query.role() + " " + node, _ -> route.clients().open(node))
           .thenCompose(client -> client.invoke(operation));
     }
 

@@ -202,7 +202,7 @@ class GeneratedLibrariesTest {
     }
 
     private static void awaitResponse(long millis) throws InterruptedException {
-      var unused = new Semaphore(0).tryAcquire(millis, TimeUnit.MILLISECONDS);
+      var _ = new Semaphore(0).tryAcquire(millis, TimeUnit.MILLISECONDS);
     }
 
     private void borrow() throws Exception {
@@ -216,7 +216,7 @@ class GeneratedLibrariesTest {
     }
 
     private void awaitConnection() throws InterruptedException {
-      var unused =
+      var _ =
           switch (borrowing) {
             case AT_ONCE -> false;
             case SEMAPHORE -> permits.tryAcquire(CLIENTS + 1, waitMillis, TimeUnit.MILLISECONDS);

@@ -31,7 +31,7 @@ class MessageCodecTest {
       case "txn" -> new Operation.Transaction(List.of(new MicroOperation.ReadList("k")), false);
       case "add" ->
           ObjectOperation.change(
-              "add", "k", Json.of(3), unused -> new StoredOperation.Effect.Seen(Json.NULL));
+              "add", "k", Json.of(3), _ -> new StoredOperation.Effect.Seen(Json.NULL));
       case "dequeue" -> new QueueOperation.Dequeue("k");
       case "send" -> new LogOperation.Send("k", 7);
       case "poll" -> new LogOperation.Poll(new TreeMap<>(Map.of("k", 2L)));

@@ -35,7 +35,7 @@ class ProgramClientTest {
   private final ProgramPool pool =
       new ProgramPool(
           new ClientProgram(
-              unused -> Launch.of(List.of()),
+              _ -> Launch.of(List.of()),
               Path.of(""),
               List.of(ProgramWorkload.REGISTER),
               Map.of(),
@@ -48,7 +48,7 @@ class ProgramClientTest {
 
   @BeforeEach
   void startOneProcess() {
-    var unused = pool.start(1, TIMEOUT);
+    var _ = pool.start(1, TIMEOUT);
     processes.getFirst().reply("'type':'init_ok'");
   }
 
@@ -100,7 +100,7 @@ class ProgramClientTest {
 
   @Test
   void restartReplacesProcessesAndToleratesAFailedStart() {
-    var unused = write();
+    var _ = write();
     processes.getFirst().reply("'type':'write_ok'");
 
     CompletionStage<Void> restarted = pool.restart(2);
@@ -120,7 +120,7 @@ class ProgramClientTest {
     scheduler.runFor(TIMEOUT);
     for (int i = 0; i < 3; i++) {
       assertThat(processes.getFirst().isKilled).isFalse();
-      var unused = write();
+      var _ = write();
       processes.getFirst().reply(UNKNOWN);
       client.close();
       client = open();

@@ -64,7 +64,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
     SystemUnderTest.StatusProbe probe = driver(system).statusProbe(new RealSockets(), nodes);
     return CompletableFuture.supplyAsync(() -> probe.status("n1", Duration.ofSeconds(20)), loop)
         .thenCompose(Function.identity())
-        .whenComplete((unused, failure) -> probe.close())
+        .whenComplete((_, failure) -> probe.close())
         .join();
   }
 
@@ -80,7 +80,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
         public void send(byte[] data) {
           try {
             socket.getOutputStream().write(data);
-          } catch (IOException unused) {
+          } catch (IOException _) {
             // The reader reports it.
           }
         }

@@ -55,7 +55,7 @@ class HttpResponseParserTest {
             parser.accept(
                 Arrays.copyOfRange(bytes, at, at + size), Math.min(size, bytes.length - at));
       }
-    } catch (ProtocolException unused) {
+    } catch (ProtocolException _) {
       return "malformed";
     }
     if (!isComplete && !parser.endsWithConnection()) {

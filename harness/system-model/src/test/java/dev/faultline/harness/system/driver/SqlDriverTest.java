@@ -107,7 +107,7 @@ class SqlDriverTest {
             .replace(
                 "where k = :key\n  write",
                 "where k = :key and @a = '{env:PATH}' and @a not like '{%'\n  write");
-    try (Connection unused = DriverManager.getConnection("jdbc:h2:mem:login", "", path);
+    try (var _ = DriverManager.getConnection("jdbc:h2:mem:login", "", path);
         ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30))) {
       assertThat(invoke(open(clients), new Operation.Write("k", 7))).isEqualTo(ok(Json.of(7)));
       assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.of(7)));
@@ -425,7 +425,7 @@ class SqlDriverTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (unused, method, arguments) -> answers.to(method.getName(), arguments)));
+            (_, method, arguments) -> answers.to(method.getName(), arguments)));
   }
 
   private static Outcome writeThrough(Driver driver) {

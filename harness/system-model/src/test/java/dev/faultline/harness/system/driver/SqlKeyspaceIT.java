@@ -165,7 +165,7 @@ class SqlKeyspaceIT {
         await()
             .atMost(TIMEOUT)
             .ignoreExceptions()
-            .until(() -> admin.connect(Loopback.at(port), nodes), unused -> true)) {
+            .until(() -> admin.connect(Loopback.at(port), nodes), _ -> true)) {
       for (String sql : createLimitedUser) {
         SqlSchema.execute(application, sql);
       }

@@ -37,7 +37,7 @@ final class BuiltInFixture {
       return clients
           .open("n1")
           .thenCompose(
-              client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()))
+              client -> client.invoke(operation).whenComplete((_, unused2) -> client.close()))
           .toCompletableFuture()
           .join();
     }

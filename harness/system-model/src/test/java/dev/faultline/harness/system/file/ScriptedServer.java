@@ -34,7 +34,7 @@ final class ScriptedServer implements AutoCloseable {
         Socket client = listener.accept();
         Thread.ofVirtual().start(() -> serve(client, script));
       }
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // The server was closed.
     }
   }
@@ -44,7 +44,7 @@ final class ScriptedServer implements AutoCloseable {
       while (true) {
         client.getOutputStream().write(script.respond(client.getInputStream(), address));
       }
-    } catch (Exception unused) {
+    } catch (Exception _) {
       // The client or the script ended the connection.
     }
   }

@@ -79,7 +79,7 @@ class ValkeyDriverIT {
 
   /** Starts a server whose keys hold 7. In {@code reply}, a bar stands for a line break. */
   private ScriptedServer server(String command, String reply) throws IOException {
-    return new ScriptedServer((in, unused) -> {
+    return new ScriptedServer((in, _) -> {
       String received = readCommand(in).getFirst();
       commands.add(received);
       String text = received.equals(command) ? reply : USUAL_REPLIES.getOrDefault(received, "+OK");

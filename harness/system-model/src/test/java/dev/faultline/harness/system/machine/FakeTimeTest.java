@@ -60,7 +60,7 @@ class FakeTimeTest {
     Path locale = directory.resolve("de_DE.UTF-8");
     try {
       said(Map.of(), "localedef", "-i", "de_DE", "-f", "UTF-8", locale.toString());
-    } catch (IOException unused) {
+    } catch (IOException _) {
       // There is no such program; so there is no locale.
     }
     assumeTrue(Files.exists(locale), "the locale de_DE cannot be made: apt install locales");

@@ -236,7 +236,7 @@ public final class FileHooks {
     try {
       beforeCreate(path);
       return false;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return true;
     }
   }
@@ -384,7 +384,7 @@ public final class FileHooks {
     try {
       checkEntryChange(path);
       return false;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return true;
     }
   }
@@ -397,7 +397,7 @@ public final class FileHooks {
     try {
       checkChange(path);
       return false;
-    } catch (IOException unused) {
+    } catch (IOException _) {
       return true;
     }
   }

@@ -699,7 +699,7 @@ public final class Hooks {
         return Statics.forName(packageName + "." + protocol + ".Handler", true, process.loader())
             .getDeclaredConstructor()
             .newInstance();
-      } catch (ReflectiveOperationException unused) {
+      } catch (ReflectiveOperationException _) {
         // Tries the next package.
       }
     }

@@ -121,7 +121,7 @@ public final class Links {
               Statics.perProcessFieldName(field.getName(), kind.descriptorString()));
       slots.setAccessible(true);
       return slots.get(null);
-    } catch (NoSuchFieldException unused) {
+    } catch (NoSuchFieldException _) {
       return null; // The field is a constant, or its class is not shared.
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);

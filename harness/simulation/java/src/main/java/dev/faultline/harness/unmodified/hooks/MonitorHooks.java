@@ -67,7 +67,7 @@ public final class MonitorHooks {
     synchronized (monitor) {
       try {
         monitor.wait(1);
-      } catch (InterruptedException unused) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         return;
       }

@@ -311,7 +311,7 @@ public final class Statics {
     if (BY_CLASS.get(type).isShared && !type.isArray()) {
       try {
         invokeStatic(type, INIT_CHECK_METHOD);
-      } catch (NoSuchMethodException unused) {
+      } catch (NoSuchMethodException _) {
         // The class has no per-process state.
       }
     }
@@ -386,7 +386,7 @@ public final class Statics {
     if (cached == null) {
       try {
         cached = invokeStatic(type, "values");
-      } catch (NoSuchMethodException unused) {
+      } catch (NoSuchMethodException _) {
         return null;
       }
       statics.constants[process] = cached;

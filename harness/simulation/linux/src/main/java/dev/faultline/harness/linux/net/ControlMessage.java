@@ -8,6 +8,7 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public record ControlMessage(int level, int type, ByteBuffer data) {
       control.get(data).position(Math.min(cmsgAlign(control.position()), control.limit()));
       messages.add(new ControlMessage(level, type, Structs.of(data)));
     }
-    return messages;
+    return Collections.unmodifiableList(messages);
   }
 
   public boolean hasLevelAndType(int otherLevel, int otherType) {

@@ -71,6 +71,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -296,7 +297,7 @@ public final class NetworkInterfaces {
     }
     replies.add(
         encodeNetlinkMessage(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
-    return replies;
+    return Collections.unmodifiableList(replies);
   }
 
   private byte[] lookUpLink(ByteBuffer request, int portId) {

@@ -4,6 +4,7 @@ import dev.faultline.harness.simulation.sites.StackFrame;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,7 @@ final class Binary {
               (int) size,
               name != null));
     }
-    return functions;
+    return Collections.unmodifiableList(functions);
   }
 
   private Location lookUpInTables(long unrelocatedAddress, long loadBias, Memory memory) {

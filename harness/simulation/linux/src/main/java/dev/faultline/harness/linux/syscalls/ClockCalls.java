@@ -107,7 +107,7 @@ record ClockCalls(LongSupplier now) implements SyscallHandler {
         address,
         Structs.allocate(SIZEOF_TIMEX)
             .put(TIMEX_TIME, TimeStructs.timeval(realtimeNanos))
-            .putLong(TIMEX_TICK, TimeUnit.NANOSECONDS.toMicros(TICK_NANOS)));
+            .putLong(TIMEX_TICK, TICK_NANOS / 1_000));
     return 0;
   }
 

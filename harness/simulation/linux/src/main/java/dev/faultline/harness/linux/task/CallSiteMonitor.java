@@ -168,7 +168,7 @@ final class CallSiteMonitor {
 
   /** Counts a call that bypasses the scheduler, which none does while a failpoint could act. */
   static void countUnscheduled(LinuxThread thread) {
-    Uncheck.run(() -> report(thread, oftenFails(thread) ? unused -> {} : Visit::end, unused -> {}));
+    Uncheck.run(() -> report(thread, oftenFails(thread) ? _ -> {} : Visit::end, _ -> {}));
   }
 
   /** Counts a new call if it has a site. Returns false if a mutation replaces the call. */
