@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Hangs {
   private static final int MIN_HANGS = 3;
 
+  /** A follow-up that has seen enough hangs waits this many times its limit for another. */
+  private static final int MAX_PERIODS = 2;
+
   /** A node that answers some requests very late may answer others after every timeout. */
   private static final int HANGS_EXCUSED_BY_LATE_ANSWER = 2;
 
@@ -76,6 +79,7 @@ public final class Hangs {
 
   private final Map<Integer, Event> pendingByProcess;
   private final long shortTimeoutNanos;
+  private final boolean followsFault;
   private final Map<NodeAndAccess, Service> services = new LinkedHashMap<>();
 
   /** The clients whose latest request was answered, unless a fault may have affected them since. */
@@ -90,7 +94,12 @@ public final class Hangs {
   private long lastExcusedNanos;
   private int lateAnswers;
 
-  Hangs(Map<Integer, Event> pendingByProcess, long shortTimeoutNanos, @Nullable FollowUp followUp) {
+  Hangs(
+      Map<Integer, Event> pendingByProcess,
+      long shortTimeoutNanos,
+      @Nullable FollowUp followUp,
+      boolean followsFault) {
+    this.followsFault = followsFault;
     this.pendingByProcess = pendingByProcess;
     this.shortTimeoutNanos = shortTimeoutNanos;
     this.followUp = followUp;
@@ -205,8 +214,9 @@ public final class Hangs {
       return false;
     }
     boolean hasHangs = countUnexcused(hangs) > 0;
-    // Hangs in the first half alone may have had a cause that expired, or may come in bursts.
-    long deadlineNanos = followUp.startNanos() + limitNanos(followUp) * (haveRecurred() ? 2 : 1);
+    // Hangs that stopped may have been one incident, or may come in bursts. Only more time tells.
+    int periods = countUnexcused(longHangs()) >= MIN_HANGS ? MAX_PERIODS : 1;
+    long deadlineNanos = followUp.startNanos() + limitNanos(followUp) * periods;
     if (nowNanos >= deadlineNanos) {
       // The requests that are still unanswered may be the ones that confirm the suspicion.
       return hasHangs
@@ -228,14 +238,16 @@ public final class Hangs {
   }
 
   /**
-   * The hangs must recur, because one incident can cost several requests. They must also persist,
-   * because a fault can leave something behind that expires, such as a row lock.
+   * The hangs must recur, because one incident can cost several requests. After a fault they must
+   * also persist, because it can leave something behind that expires, such as a row lock.
    */
   Optional<Property> judge() {
     List<Attempt> confirmed = longHangs();
     if (followUp == null
         || !haveRecurred()
-        || confirmed.getLast().invokedNanos() <= followUp.startNanos() + limitNanos(followUp) / 2) {
+        || (followsFault
+            && confirmed.getLast().invokedNanos()
+                <= followUp.startNanos() + limitNanos(followUp) / 2)) {
       return Optional.empty();
     }
     return Optional.of(

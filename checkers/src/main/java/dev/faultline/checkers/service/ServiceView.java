@@ -59,7 +59,7 @@ public final class ServiceView {
   /** Creates the view of a run whose clients mostly wait for {@code shortTimeoutNanos}. */
   public ServiceView(long shortTimeoutNanos) {
     this.shortTimeoutNanos = shortTimeoutNanos;
-    this.hangs = new Hangs(pendingByProcess, shortTimeoutNanos, null);
+    this.hangs = new Hangs(pendingByProcess, shortTimeoutNanos, null, false);
   }
 
   /** Adds the next event. Returns the attempt that it completes, if it is a client's. */
@@ -128,7 +128,10 @@ public final class ServiceView {
     // The hangs that raised a suspicion must not also confirm it.
     hangs =
         new Hangs(
-            pendingByProcess, next == null ? shortTimeoutNanos : next.shortTimeoutNanos(), next);
+            pendingByProcess,
+            next == null ? shortTimeoutNanos : next.shortTimeoutNanos(),
+            next,
+            lastDisturbedNanos != NEVER);
     if (next != null) {
       next.blockingFunctions().forEach(this::declareBlocking);
     }

@@ -108,9 +108,11 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isNotZero();
   }
 
-  @Test
-  void hangsThatComeInBurstsAreReported() throws IOException {
-    GeneratedCase generated = new GeneratedCase(91_230_837, directory);
+  /** In the second store, a burst is too short to be more than one incident. */
+  @ParameterizedTest
+  @ValueSource(longs = {91_230_837, 60_610_154})
+  void hangsThatComeInBurstsAreReported(long seed) throws IOException {
+    GeneratedCase generated = new GeneratedCase(seed, directory);
 
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }

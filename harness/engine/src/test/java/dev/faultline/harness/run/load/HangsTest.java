@@ -62,6 +62,14 @@ class HangsTest {
         .isFalse();
   }
 
+  @Test
+  void withoutAFaultNothingExplainsHangsThatEnd() {
+    faultsEndNanos = Long.MIN_VALUE;
+
+    assertThat(isReported(() -> nowNanos < WORKLOAD + 25 * SECOND ? sometimesNever() : TICK))
+        .isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 9, 12})
   void stallsOfTheWholeNodeAreNotReported(int seconds) {
