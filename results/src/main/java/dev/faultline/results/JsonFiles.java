@@ -2,6 +2,7 @@ package dev.faultline.results;
 
 import static java.util.stream.Collectors.joining;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -87,6 +88,8 @@ public final class JsonFiles {
     public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
       JsonSetter.Value marked = super.findSetterInfo(config, member);
       return marked.getValueNulls() == Nulls.DEFAULT
+              && !member.hasAnnotation(
+                  JsonAnySetter.class) // The setting would apply to its values.
               && member instanceof AnnotatedParameter component
               && component.getOwner().getMember() instanceof Executable constructor
               && !constructor.getAnnotatedParameterTypes()[component.getIndex()]
