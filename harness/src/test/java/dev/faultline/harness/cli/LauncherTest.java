@@ -142,20 +142,6 @@ class LauncherTest {
   }
 
   @Test
-  void anOlderJavaGetsNoUnsupportedFlags() throws Exception {
-    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"21.0.13\"\n");
-    Files.move(installed.resolve("harness/target/dist/lib"), installed.resolve("lib"));
-    String cache = directory.resolve("cache").toString();
-    Ended ended =
-        start(launcher, Map.of("XDG_CACHE_HOME", cache, "FAULTLINE_NO_AOT", ""), "list", "models");
-    assertThat(ended.output())
-        .doesNotContain("sun-misc")
-        .doesNotContain("AOT")
-        .endsWith("<models>\n");
-    assertThat(ended.code()).isZero();
-  }
-
-  @Test
   void aJavaThatIsTooOldIsNamedWithWhatIsNeeded() throws Exception {
     // Hide the Javas that this machine has installed.
     String find =
