@@ -164,12 +164,29 @@ public final class Observations implements HistoryReader.EventVisitor {
   private int pendingOperations;
   private long lastEventNanos;
 
+  private final boolean isSequence;
+
+  /** Creates observations that take the names of functions in their usual sense. */
+  public Observations() {
+    this(false);
+  }
+
+  /** Creates observations. In a queue or a stack, names such as {@code get} remove a value. */
+  public Observations(boolean isSequence) {
+    this.isSequence = isSequence;
+  }
+
+  /** Returns whether {@code result} is that of a model of a queue or a stack. */
+  public static boolean isOfSequence(CheckResult result) {
+    return Synonyms.isSequence(Members.text(result.details(), "model"));
+  }
+
   /** Returns {@code result}, or UNKNOWN if it is VALID and {@code history} lacks the evidence. */
   public static CheckResult require(History history, CheckResult result) {
     if (!(result.verdict() instanceof Verdict.Valid)) {
       return result;
     }
-    Observations observations = new Observations();
+    Observations observations = new Observations(isOfSequence(result));
     for (int i = 0; i < history.size(); i++) {
       EventType type = history.type(i);
       int invocation = type == EventType.INVOKE ? -1 : history.counterpart(i);
@@ -220,7 +237,10 @@ public final class Observations implements HistoryReader.EventVisitor {
       hadFaultSinceLastRead = true;
       return;
     }
-    Role role = rolesByFunction.computeIfAbsent(f, Role::of);
+    Role role =
+        rolesByFunction.computeIfAbsent(
+            f,
+            each -> Role.of(isSequence ? Synonyms.inSequence(each, "enqueue", "dequeue") : each));
     String name = key == null ? "" : key;
     accounts.recordEvent(type, f, name, value);
     if (type == EventType.INVOKE) {

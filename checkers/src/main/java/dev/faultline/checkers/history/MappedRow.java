@@ -144,7 +144,7 @@ record MappedRow(Mapping mapping, Json[] fields) {
   }
 
   private void requireNoResult(Mapping.FunctionRule rule, String name) {
-    String f = Synonyms.canonical(name);
+    String f = canonical(name);
     if (!mapping.isVerbatim() && needsResult(f)) {
       throw new IllegalHistoryException(
               "", "the model needs the result of " + name, "add result to its rule in the mapping")
@@ -174,6 +174,13 @@ record MappedRow(Mapping mapping, Json[] fields) {
         || (f.equals("add") && returnsSums());
   }
 
+  /** Returns the name by which the declared model knows a function. */
+  private String canonical(String name) {
+    boolean isSequence =
+        mapping.model().isPresent() && Synonyms.isSequence(mapping.modelWords().getFirst());
+    return Synonyms.canonical(isSequence ? Synonyms.inSequence(name, "enqueue", "dequeue") : name);
+  }
+
   private boolean hasOwners() {
     return mapping.model().filter(name -> name.matches("(owned|reentrant)-.*")).isPresent();
   }
@@ -200,7 +207,7 @@ record MappedRow(Mapping mapping, Json[] fields) {
     if ((!isAbsent && outcome != Mapping.Outcome.MISMATCH) || resultOf(outcome, name) != null) {
       return null;
     }
-    String f = Synonyms.canonical(name);
+    String f = canonical(name);
     String model = mapping.modelWords().getFirst();
     boolean readsNull = isAbsent && REGISTERS.contains(model);
     if (!mapping.isVerbatim()
@@ -218,7 +225,7 @@ record MappedRow(Mapping mapping, Json[] fields) {
 
   /** Returns the result with which the model of {@code f} reports an outcome, if it has one. */
   @Nullable Json resultOf(Mapping.Outcome outcome, String name) {
-    String f = Synonyms.canonical(name);
+    String f = canonical(name);
     boolean isAbsent = outcome == Mapping.Outcome.ABSENT;
     boolean isSet = f.equals("contains") || mapping.modelWords().getFirst().equals("set");
     if (isSet && !f.equals("read")) {

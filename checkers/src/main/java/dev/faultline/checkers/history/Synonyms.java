@@ -91,6 +91,13 @@ public final class Synonyms {
     };
   }
 
+  /**
+   * Returns whether the built-in model with this name, without parameters, is a queue or a stack.
+   */
+  public static boolean isSequence(String model) {
+    return model.endsWith("queue") || model.equals("stack");
+  }
+
   /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */
   public static boolean isFinal(String f) {
     return FINAL_READ_NAME.matcher(f.toLowerCase(Locale.ROOT)).matches();

@@ -3,7 +3,9 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.Times;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
@@ -184,7 +186,13 @@ public final class LargeHistory {
               formatElapsed(),
               uncheckedEventCount));
     }
-    CheckResult result = scan.observations.require(report.result());
+    CheckResult result = report.result();
+    Observations observations = scan.observations;
+    if (result.verdict() instanceof Verdict.Valid && Observations.isOfSequence(result)) {
+      observations = new Observations(/* isSequence= */ true); // The scan did not know the model.
+      HistoryReader.scan(file, observations);
+    }
+    result = observations.require(result);
     // The verdict becomes UNKNOWN if another interpretation of the file could change it.
     Doubt ambiguity = scan.doubt;
     return ambiguity == null ? result : result.doubted(ambiguity);

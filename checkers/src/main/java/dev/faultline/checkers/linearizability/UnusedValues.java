@@ -134,7 +134,10 @@ final class UnusedValues {
   }
 
   private static String describe(Model<?> model, String f, String part, Json value) {
-    String meaning = part.equals("result") ? "an outcome" : "the key";
+    String meaning =
+        part.equals("argument")
+            ? "the key"
+            : model.name().equals("set") ? "true or false" : "an outcome";
     return "the model %s does not use the %s %s of %s; choose one that does, or use a mapping that makes it %s, or ignores it if it means nothing"
         .formatted(model.name(), part, OperationFormatter.abbreviatedJson(value), f, meaning);
   }

@@ -88,10 +88,10 @@ final class MicroOperations {
   private @Nullable String validateOperation(Json operation) {
     if (!(operation instanceof Json.Array(List<Json> parts))
         || parts.size() != MICRO_OPERATION_SIZE
-        || !(parts.get(0) instanceof Json.Text(String name))) {
+        || !(parts.get(0) instanceof Json.Text)) {
       return "malformed micro-operation";
     }
-    String f = EventSyntax.microOperation(name);
+    String f = functionName(parts);
     Json value = parts.get(2);
     if (workload == Workload.WR) {
       return switch (f) {
@@ -261,8 +261,11 @@ final class MicroOperations {
   }
 
   private static String functionName(List<Json> parts) {
-    return !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String f)
-        ? EventSyntax.microOperation(f)
-        : "";
+    String name =
+        !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String f)
+            ? EventSyntax.microOperation(f)
+            : "";
+    // These two are ambiguous only until a workload is chosen.
+    return name.equals("get") ? READ : name.equals("put") ? "w" : name;
   }
 }

@@ -277,7 +277,7 @@ class LargeHistoryTest {
       }
       AtomicBoolean isOver = new AtomicBoolean();
       CheckProgress progress =
-          (_, unused2) -> {
+          (_, _) -> {
             if (!isOver.getAndSet(true)) {
               throw new OutOfMemoryError("as if");
             }
