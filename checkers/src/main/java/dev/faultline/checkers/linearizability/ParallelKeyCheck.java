@@ -203,8 +203,22 @@ final class ParallelKeyCheck {
     if (result instanceof SearchResult.Linearizable
         && model instanceof Lock<?> lock
         && !lock.refusesSpuriously()) {
-      SearchResult withRefusals = checkRefusals(lock, invocations, operations.size(), limits);
-      result = withRefusals instanceof SearchResult.BudgetExceeded ? withRefusals : result;
+      StrictLock<?> strict = new StrictLock<>(lock);
+      KeyHistory all = new KeyHistory(history, strict, invocations, unusedValues.indeterminate);
+      Operations withRefusals = all.encode(limits);
+      switch (withRefusals.size() == operations.size()
+          ? result
+          : Linearization.decide(withRefusals, limits)) {
+        case SearchResult.NotLinearizable unexplained when StrictLock.areDeclared(all, limits) -> {
+          recorded = all;
+          operations = withRefusals;
+          result = unexplained;
+        }
+        case SearchResult.NotLinearizable unexplained ->
+            report.addUnknown(strict.describeRefusal(all, unexplained.completion()));
+        case SearchResult.BudgetExceeded exceeded -> result = exceeded;
+        case SearchResult.Linearizable _ -> {}
+      }
     }
     if (result instanceof SearchResult.NotLinearizable
         && mayShowDeletedKeysAsInitial(invocations, limits)) {
@@ -235,7 +249,7 @@ final class ParallelKeyCheck {
       case SearchResult.BudgetExceeded exceeded when exceeded.outOfMemory() ->
           report.addResult(key);
       case SearchResult.BudgetExceeded _ -> onTimeout.accept(key);
-      case SearchResult.NotLinearizable(int completion, long _, long unused2) -> {
+      case SearchResult.NotLinearizable(int completion, long _, long _) -> {
         long rank = rank(invocations);
         if (report.selectForExplanation(rank)) {
           Limits overallLimits = new Limits(deadlineNanos, memoryBytes, checker.clock);
@@ -303,27 +317,6 @@ final class ParallelKeyCheck {
             .map(key -> Linearization.decide(key.encode(limits), limits))
             .filter(result -> !(result instanceof SearchResult.NotLinearizable))
             .isPresent();
-  }
-
-  /**
-   * Searches for an order that also explains the refusals of a lock, and reports the key as
-   * undecided if there is none.
-   *
-   * @param otherOperations the number of operations that were not refused, which are linearizable
-   */
-  private SearchResult checkRefusals(
-      Lock<?> lock, int[] invocations, int otherOperations, Limits limits) {
-    StrictLock<?> strict = new StrictLock<>(lock);
-    KeyHistory key = new KeyHistory(history, strict, invocations, unusedValues.indeterminate);
-    Operations operations = key.encode(limits);
-    SearchResult result =
-        operations.size() == otherOperations
-            ? new SearchResult.Linearizable(0, 0)
-            : Linearization.decide(operations, limits);
-    if (result instanceof SearchResult.NotLinearizable unexplained) {
-      report.addUnknown(strict.describeRefusal(key, unexplained.completion()));
-    }
-    return result;
   }
 
   /**
