@@ -8,6 +8,7 @@ import dev.faultline.checkers.mapping.Mapping;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -112,7 +113,13 @@ final class LayoutSurvey {
               .map(String::strip)
               .filter(each -> !each.isEmpty() && !each.startsWith("#"))
               .toList();
-      String line = lines.isEmpty() ? "" : lines.get(lines.size() / 2); // The first may be a title.
+      // The first line may be a title, and a completion may have more named fields than its call.
+      String line =
+          lines.stream()
+              .skip(lines.size() / 2)
+              .limit(MAX_VALUES)
+              .max(Comparator.comparingInt(each -> each.split("=", -1).length))
+              .orElse("");
       int cells = line.split(Pattern.quote("" + TableRows.separatorOf(line)), -1).length;
       String[] words = line.split("\\s+", -1);
       return cells > 2
@@ -120,18 +127,19 @@ final class LayoutSurvey {
               .mapToObj(i -> "c" + i)
               .collect(Collectors.joining(", ", "rows: {columns: [", "], skip: '#'}\n"))
           : IntStream.range(0, Math.min(MAX_VALUES, words.length))
-              .mapToObj(i -> group(words[i], line, "c" + (i + 1)))
-              .collect(Collectors.joining(" +", "rows: {pattern: '", "', skip: '#'}\n"));
+              .mapToObj(i -> group(words[i], line, i))
+              .collect(Collectors.joining("", "rows: {pattern: '", "', skip: '#'}\n"));
     }
   }
 
   /** Returns the pattern for a word of {@code line}. A word such as {@code op=get} has a name. */
-  private static String group(String word, String line, String fallback) {
+  private static String group(String word, String line, int index) {
+    String space = index == 0 ? "" : " +";
     String name = word.split("=", 2)[0];
     return word.matches("(?!c\\d|json=)[A-Za-z][A-Za-z0-9]*=.*")
             && line.split("\\b" + name + "=", -1).length == 2
-        ? "%1$s=(?<%1$s>\\S*)".formatted(name)
-        : "(?<" + fallback + ">\\S+)";
+        ? (index == 0 ? "%1$s=(?<%1$s>\\S*)" : "(?: +%1$s=(?<%1$s>\\S*))?").formatted(name)
+        : space + "(?<c" + (index + 1) + ">\\S+)";
   }
 
   private void add(Map<String, Json> row) {

@@ -19,6 +19,7 @@ final class MappedOperations {
   private final Template call;
   private final Template end;
   private final Clock clock;
+  private final Clock endClock;
   private final JsonKeys keys;
   private final UnseenResults unseenResults;
   private final OperationTimeline timeline = new OperationTimeline();
@@ -28,6 +29,8 @@ final class MappedOperations {
     this.call = Objects.requireNonNull(mapping.times().call());
     this.end = Objects.requireNonNull(mapping.times().end());
     this.clock = clock;
+    long durationUnit = mapping.times().nanosPerDurationUnit();
+    this.endClock = durationUnit == 0 ? clock : new Clock(durationUnit);
     this.keys = new JsonKeys(rows.ambiguities);
     this.unseenResults = new UnseenResults(mapping, rows);
   }
@@ -126,7 +129,7 @@ final class MappedOperations {
       return OperationTimeline.NEVER;
     }
     long returnTime =
-        clock.parse(returned, end.fieldName()) + (mapping.times().isDuration() ? callTime : 0);
+        endClock.parse(returned, end.fieldName()) + (mapping.times().isDuration() ? callTime : 0);
     if (returnTime < callTime) {
       throw new IllegalHistoryException(
               end.fieldName(),

@@ -73,6 +73,7 @@ public record Mapping(
    *
    * @param isDuration whether {@code end} counts from the call
    * @param nanosPerUnit 0 if no unit is declared
+   * @param nanosPerDurationUnit 0 if durations have the unit of the times
    * @param never the values of {@code end} that mean no response
    * @param order {@code file} or {@code time} if one of them is declared to order the events
    */
@@ -82,6 +83,7 @@ public record Mapping(
       boolean isDuration,
       @Nullable Template at,
       long nanosPerUnit,
+      long nanosPerDurationUnit,
       List<Json> never,
       Optional<String> order) {}
 

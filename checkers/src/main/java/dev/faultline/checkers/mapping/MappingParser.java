@@ -156,7 +156,8 @@ final class MappingParser {
   }
 
   private Mapping.Times times(@Nullable Json time) {
-    Map<String, Json> keys = object(time, "time", "call return duration at unit never order");
+    Map<String, Json> keys =
+        object(time, "time", "call return duration at unit duration-unit never order");
     boolean isOperation = keys.containsKey("call");
     boolean isDuration = keys.containsKey("duration");
     long ends = Stream.of("return", "duration", "at").filter(keys::containsKey).count();
@@ -166,17 +167,25 @@ final class MappingParser {
     require(isOperation || !keys.containsKey("never"), "time.never needs call and return");
     Optional<String> order = Optional.ofNullable(keys.get("order")).map(Condition::text);
     require(order.orElse("file").matches("file|time"), "time.order must be file or time");
-    Json unit = keys.get("unit");
-    int exponent = unit == null ? 0 : Mapping.UNITS.indexOf(string(unit, "time.unit"));
-    require(exponent >= 0, "time.unit must be ns, us, ms or s");
+    require(
+        !keys.containsKey("duration-unit") || (isDuration && keys.containsKey("unit")),
+        "time.duration-unit needs duration and unit");
     return new Mapping.Times(
         fieldsOrNull(keys.get("call"), "time.call"),
         fieldsOrNull(keys.get(isDuration ? "duration" : "return"), "time.return"),
         isDuration,
         fieldsOrNull(keys.get("at"), "time.at"),
-        unit == null ? 0 : (long) Math.pow(1_000, exponent),
+        nanosPerUnit(keys, "unit"),
+        nanosPerUnit(keys, "duration-unit"),
         list(keys.get("never")),
         order);
+  }
+
+  private static long nanosPerUnit(Map<String, Json> time, String key) {
+    Json unit = time.get(key);
+    int exponent = unit == null ? 0 : Mapping.UNITS.indexOf(string(unit, "time." + key));
+    require(exponent >= 0, "time." + key + " must be ns, us, ms or s");
+    return unit == null ? 0 : Math.powExact(1_000L, exponent);
   }
 
   private Mapping.FunctionRule function(Json rule) {

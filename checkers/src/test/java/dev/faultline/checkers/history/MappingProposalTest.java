@@ -59,6 +59,12 @@ class MappingProposalTest {
         start=3 end=4 worker=a op=get value=2
         """,
         """
+        time=1 worker=a phase=call op=put value=1
+        time=2 worker=a phase=return op=put
+        time=3 worker=a phase=call op=get
+        time=4 worker=a phase=return op=get value=2
+        """,
+        """
         {:process 0 :type :invoke :f :write :value 1 :mood :calm}
         {:process 0 :type :ok :f :write :value 1}
         {:process 0 :type :invoke :f :read}

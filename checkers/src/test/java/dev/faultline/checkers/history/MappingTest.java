@@ -56,6 +56,46 @@ class MappingTest {
     assertThat(file.judged(REGISTER + outcomes)).startsWith(verdict);
   }
 
+  @ParameterizedTest
+  @CsvSource({"enqueue, dequeue", "offer, take", "put, get", "push, poll", "enq, deq"})
+  void theNamesOfAQueuesFunctionsDoNotChangeItsVerdict(String add, String remove)
+      throws IOException {
+    ForeignFile file =
+        rows("'op':'%s','v':1".formatted(add), "'op':'%s','empty':true".formatted(remove));
+    String rest =
+        TIMES
+            + """
+            functions: [{when: {.op: %s}, f: .op, argument: .v}, {f: .op, result: .v}]
+            outcomes: [{when: {.empty: true}, is: absent}, {is: ok}]
+            """
+                .formatted(add);
+
+    assertThat(file.judged("model: queue\n" + rest)).startsWith("INVALID");
+    assertThat(file.judged("model: unordered-queue\n" + rest))
+        .contains("UNKNOWN", "never delivered");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mutex, mismatch, INVALID", "mutex=spurious, mismatch, VALID", "mutex, fail, VALID"})
+  void aLockThatIsFreeMustNotBeDeclaredBusy(String model, String outcome, String verdict)
+      throws IOException {
+    ForeignFile file = rows("'op':'acquire'", "'op':'release'", "'op':'acquire','busy':true");
+    String rules =
+        "functions: {f: .op}\noutcomes: [{when: {.busy: true}, is: %s}, {is: ok}]"
+            .formatted(outcome);
+
+    assertThat(file.judged("model: " + model + "\n" + TIMES + rules)).startsWith(verdict);
+  }
+
+  @Test
+  void aDurationMayHaveAnotherUnit() throws IOException {
+    ForeignFile file = rows("'op':'put','v':1", "'op':'get','v':null");
+    String mapping = REGISTER.replace(TIMES, "time: {call: .s, duration: .e, unit: s%s}\n");
+
+    assertThat(file.judged(mapping.formatted(", duration-unit: ms"))).startsWith("INVALID");
+    assertThat(file.judged(mapping.formatted(""))).doesNotStartWith("INVALID");
+  }
+
   @Test
   void aLockWithOwnersNeedsClients() throws IOException {
     ForeignFile file = rows("'op':'acquire'", "'op':'release'");
@@ -82,15 +122,28 @@ class MappingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"read, missed T2's write of 5", "get, given that"})
-  void aViolationOfTransactionsNamesTheStaleRead(String read, String evidence) throws IOException {
+  @CsvSource({"read, write", "GET, SET", "get, put"})
+  void theDeclaredTransactionsMayHaveLongerNames(String read, String write) throws IOException {
     String step = "'t':[['%s','y',null]]".formatted(read);
-    ForeignFile file = rows(step, "'t':[['write','y',5]]", step);
+    ForeignFile file = rows(step, "'t':[['%s','y',5]]".formatted(write), step);
 
     assertThat(file.judged("model: wr\n" + TIMES + "functions: {f: txn, argument: .t, result: .t}"))
         .startsWith("INVALID")
-        .contains(evidence)
-        .doesNotContain("whatever the other clients did");
+        .contains("missed T2's write of 5");
+  }
+
+  @Test
+  void undeclaredRegistersShowTheEvidenceAgainstAnEmptyStart() throws IOException {
+    String operation =
+        """
+        {:process 0 :type :invoke :f :txn :value [%1$s]}
+        {:process 0 :type :ok :f :txn :value [%1$s]}
+        """;
+    String read = operation.formatted("[:get :y nil]");
+    String history = read + operation.formatted("[:w :y 5]") + read;
+
+    assertThat(ForeignFile.of(directory, "history", history).judged())
+        .contains("INVALID", "given that");
   }
 
   @Test
