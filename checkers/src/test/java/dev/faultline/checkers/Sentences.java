@@ -68,7 +68,7 @@ public final class Sentences {
     try (var lock = FileChannel.open(Path.of("target", "sentences.lock"), CREATE, WRITE);
         var _ = lock.lock()) {
       SortedMap<String, SortedSet<String>> all = read();
-      if (all.computeIfAbsent(kind, unused2 -> new TreeSet<>()).add(sentence)) {
+      if (all.computeIfAbsent(kind, _ -> new TreeSet<>()).add(sentence)) {
         StringBuilder text = new StringBuilder();
         all.forEach((word, sentences) -> {
           text.append(word).append('\n');

@@ -168,7 +168,7 @@ public final class OutputFile {
     requireReplaceable(); // The user may have created it in the meantime.
     if (kind != OutputKind.RUN_FILE && kind != OutputKind.TEMPLATE) {
       String old = Files.exists(target) ? describe(target, kind) + "\n" : "";
-      try (Draft record = new Draft(recordOf(target), (_, unused2) -> {})) {
+      try (Draft record = new Draft(recordOf(target), (_, _) -> {})) {
         record.stream().write((old + describe(draft, kind) + "\n").getBytes(UTF_8));
         record.commit();
       }
@@ -188,7 +188,7 @@ public final class OutputFile {
   /** Atomically changes a text file of the user. {@code change} must keep the user's text. */
   public static void edit(Path path, UnaryOperator<String> change) throws IOException {
     String text = change.apply(Files.readString(path));
-    try (Draft draft = new Draft(path, (_, unused2) -> {})) {
+    try (Draft draft = new Draft(path, (_, _) -> {})) {
       draft.stream().write(text.getBytes(UTF_8));
       draft.commit();
     }

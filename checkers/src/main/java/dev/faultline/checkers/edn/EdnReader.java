@@ -43,7 +43,7 @@ public final class EdnReader extends EdnScanner {
 
   /** Creates a reader for {@code in}, which the caller must close. */
   public EdnReader(Reader in) {
-    this(in, (_, unused2) -> {});
+    this(in, (_, _) -> {});
   }
 
   /**

@@ -160,7 +160,7 @@ public final class HistoryImport {
         order.isPresent()
             ? null
             : source
-                .read(/* requiresPlain= */ true, (_, event, unused2) -> builder.append(event))
+                .read(/* requiresPlain= */ true, (_, event, _) -> builder.append(event))
                 .orElse(null);
     History history;
     if (summary != null

@@ -27,7 +27,7 @@ public final class HistoryReader {
       HistoryBuilder builder = new HistoryBuilder();
       EventFile.Summary summary =
           EventFile.ofNative(file)
-              .read(/* requiresPlain= */ false, (_, event, unused2) -> builder.append(event))
+              .read(/* requiresPlain= */ false, (_, event, _) -> builder.append(event))
               .orElseThrow();
       return builder.build(
           summary.isTruncated(), null, summary.processNames(), summary.ambiguity());

@@ -163,7 +163,7 @@ final class PlumeHistory {
     }
     Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));
     var _ = builder.append(invocation);
-    int unused2 =
+    int _ =
         builder.append(
             transaction.committed()
                 ? invocation.ok(Json.array(results))

@@ -8,7 +8,7 @@ package dev.faultline.checkers.linearizability;
 public interface CheckProgress {
 
   /** A listener that ignores all updates. */
-  CheckProgress SILENT = (_, unused2) -> {};
+  CheckProgress SILENT = (_, _) -> {};
 
   /**
    * Reports how many keys have been checked.

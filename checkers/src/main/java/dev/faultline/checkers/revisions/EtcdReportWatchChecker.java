@@ -194,7 +194,7 @@ public final class EtcdReportWatchChecker {
     for (Json read : impliedReads.keySet()) {
       Event invocation = Event.invoke(Integer.MAX_VALUE, "txn", null, Json.array(read));
       var _ = builder.append(invocation);
-      int unused2 = builder.append(invocation.ok(invocation.value()));
+      int _ = builder.append(invocation.ok(invocation.value()));
     }
     return builder.build();
   }

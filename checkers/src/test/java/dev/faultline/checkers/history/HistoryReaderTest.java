@@ -220,7 +220,7 @@ class HistoryReaderTest {
             EventFile.ofNative(file)
                 .read(
                     false,
-                    (_, unused2, unused3) -> {
+                    (_, _, _) -> {
                       throw new IllegalArgumentException("a defect");
                     }))
         .isInstanceOf(IllegalArgumentException.class)

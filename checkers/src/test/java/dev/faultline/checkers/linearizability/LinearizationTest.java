@@ -144,7 +144,7 @@ class LinearizationTest {
   }
 
   private int blocked(String model) {
-    return decide(model) instanceof SearchResult.NotLinearizable(int blocked, long _, long unused2)
+    return decide(model) instanceof SearchResult.NotLinearizable(int blocked, long _, long _)
         ? blocked
         : -1;
   }

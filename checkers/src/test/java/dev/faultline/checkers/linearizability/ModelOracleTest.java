@@ -203,7 +203,7 @@ class ModelOracleTest {
   private static int blocked(SearchResult result) {
     return switch (result) {
       case SearchResult.Linearizable _ -> Operations.NEVER;
-      case SearchResult.NotLinearizable(int blocked, long _, long unused2) -> blocked;
+      case SearchResult.NotLinearizable(int blocked, long _, long _) -> blocked;
       case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };
   }

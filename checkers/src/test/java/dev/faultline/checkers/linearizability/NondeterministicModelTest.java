@@ -170,7 +170,7 @@ class NondeterministicModelTest {
   }
 
   private static int blamed(SearchResult result) {
-    return result instanceof SearchResult.NotLinearizable(int completion, long _, long unused2)
+    return result instanceof SearchResult.NotLinearizable(int completion, long _, long _)
         ? completion
         : Operations.NEVER;
   }

@@ -224,7 +224,7 @@ class ObjectAlgorithmTest {
       Operations encoded = OperationEncoder.encode(model, operations);
       if (Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
           && Linearization.decide(encoded, limits())
-              instanceof SearchResult.NotLinearizable(int blocked, long _, long unused2)) {
+              instanceof SearchResult.NotLinearizable(int blocked, long _, long _)) {
         violations++;
         assertThat(Permutations.anyFits(model, knownAt(model, operations, blocked)))
             .as(() -> blocked + " in " + operations)

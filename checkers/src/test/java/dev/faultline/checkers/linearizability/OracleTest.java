@@ -109,7 +109,7 @@ class OracleTest {
       History history = randomHistory(random);
       SearchResult result =
           Search.run(OperationEncoder.encode(model, operations(history)), NO_LIMITS);
-      if (result instanceof SearchResult.NotLinearizable(int blocked, long _, long unused2)) {
+      if (result instanceof SearchResult.NotLinearizable(int blocked, long _, long _)) {
         assertThat(BruteForce.isLinearizable(prefix(history, blocked)))
             .as(() -> describe(history))
             .isTrue();

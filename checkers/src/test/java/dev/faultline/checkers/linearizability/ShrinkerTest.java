@@ -204,7 +204,7 @@ class ShrinkerTest {
       List<TimedOperation> operations =
           Vocabulary.of(name).history(model, random, 4 + random.nextInt(12), 5, 0.15, 0.1);
       if (decide(model, operations)
-          instanceof SearchResult.NotLinearizable(int event, long _, long unused2)) {
+          instanceof SearchResult.NotLinearizable(int event, long _, long _)) {
         TimedOperation blocked = completedBy(event, operations);
         List<TimedOperation> kept = shrink(model, operations, event, Limits.NONE).kept();
         assertThat(kept).contains(blocked);

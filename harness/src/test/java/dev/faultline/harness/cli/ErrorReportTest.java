@@ -58,7 +58,7 @@ class ErrorReportTest {
             () ->
                 HistoryReader.scan(
                     history,
-                    (_, unused2, unused3) -> {
+                    (_, _, _) -> {
                       throw new OutOfMemoryError();
                     }));
     assertThat(ErrorReport.userMessage(tooLarge))

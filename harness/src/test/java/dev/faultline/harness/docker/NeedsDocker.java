@@ -47,7 +47,7 @@ public @interface NeedsDocker {
       hasImages = true;
       try (var lock = FileChannel.open(Path.of("target", "images.lock"), CREATE, WRITE);
           var _ = lock.lock()) {
-        Images images = new Images(new EngineImages(engine.client(), unused2 -> {}), unused3 -> {});
+        Images images = new Images(new EngineImages(engine.client(), _ -> {}), _ -> {});
         images.ensure(Pod.IMAGE, Optional.of(Pod.IMAGE_RECIPE));
         images.ensure("faultline/etcd:latest", Optional.of("etcd"));
         images.ensure("faultline/raft-server:latest", Optional.of("raft"));

@@ -244,7 +244,7 @@ public final class ExclusiveResourceWorkload {
               Generators.eachProcess(
                   new ExclusiveResourceClient(LEADERSHIP, ttlSeconds, STALLED_LEADER_PERCENT, key));
           return concurrency / electionCount > 1
-              ? Generators.reserve(1, Generators.draw(unused2 -> new LockOperation.Observe(key)))
+              ? Generators.reserve(1, Generators.draw(_ -> new LockOperation.Observe(key)))
                   .rest(candidates)
               : candidates;
         });

@@ -208,8 +208,8 @@ record EtcdLocks(EtcdTransport etcd) {
         lease,
         elected ->
             etcd.call(client -> client.getLeaseClient().revoke(lease))
-                .handle((_, unused2) ->
-                    new Outcome.Ok(Json.of(elected.getLeader().getRevision()), null)));
+                .handle(
+                    (_, _) -> new Outcome.Ok(Json.of(elected.getLeader().getRevision()), null)));
   }
 
   private static LeaderKey leaderKey(String key, Ownership leadership) {

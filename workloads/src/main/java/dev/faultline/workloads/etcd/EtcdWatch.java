@@ -139,7 +139,7 @@ record EtcdWatch(TimedWatch watch) {
                     }
                   }));
       // Close the watcher, or jetcd would resume a broken watch.
-      return ended.whenComplete((unused2, unused3) -> watcher.close());
+      return ended.whenComplete((_, _) -> watcher.close());
     }
 
     /**

@@ -231,7 +231,7 @@ public final class JetcdClientFactory implements ClientFactory {
       Timeout expiry =
           timer.newTimeout(
               new TimeoutTask(operation, outcome), timeout.toNanos(), TimeUnit.NANOSECONDS);
-      return outcome.whenComplete((_, unused2) -> expiry.cancel());
+      return outcome.whenComplete((_, _) -> expiry.cancel());
     }
 
     @Override

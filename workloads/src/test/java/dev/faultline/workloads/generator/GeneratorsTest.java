@@ -297,7 +297,7 @@ class GeneratorsTest {
             10,
             QUICK,
             Generators.perKey(
-                3, 8, (number, _) -> Generators.draw(unused2 -> new Read("k" + number)).limit(50)));
+                3, 8, (number, _) -> Generators.draw(_ -> new Read("k" + number)).limit(50)));
     assertThat(performed).hasSize(400);
     performed.stream()
         .collect(Collectors.groupingBy(each -> each.operation().key()))
@@ -320,7 +320,7 @@ class GeneratorsTest {
             4,
             system,
             Generators.perKey(
-                    2, (number, _) -> Generators.draw(unused2 -> new Read("k" + number)).limit(10))
+                    2, (number, _) -> Generators.draw(_ -> new Read("k" + number)).limit(10))
                 .timeLimit(Duration.ofMillis(100)));
     assertThat(performed).hasSize(2 + 200);
   }
@@ -391,8 +391,7 @@ class GeneratorsTest {
     assertThatThrownBy(() -> READS.stagger(0)).hasMessageContaining("rate");
     assertThatThrownBy(() -> READS.limit(-1)).hasMessageContaining("limit");
     assertThatThrownBy(() -> READS.untilOk(0, Duration.ZERO)).hasMessageContaining("tries");
-    assertThatThrownBy(() -> Generators.perKey(0, (_, unused2) -> READS))
-        .hasMessageContaining("groups");
+    assertThatThrownBy(() -> Generators.perKey(0, (_, _) -> READS)).hasMessageContaining("groups");
     assertThatThrownBy(() -> Generators.mix(new int[] {1}, READS, WRITES))
         .hasMessageContaining("weights");
   }

@@ -110,10 +110,9 @@ final class RefusingHttp2Server implements AutoCloseable {
       if (!mute) {
         // The empty message is a put's response.
         ByteBuf body = Unpooled.wrappedBuffer(new byte[GRPC_PREFIX_BYTES]);
-        var unused2 = context.write(new DefaultHttp2DataFrame(body).stream(stream));
+        var _ = context.write(new DefaultHttp2DataFrame(body).stream(stream));
       }
-      var unused2 =
-          context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(stream));
+      var _ = context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(stream));
     }
   }
 }

@@ -13,7 +13,7 @@ public sealed interface SearchResult {
     long sum = states() + other.states();
     long peak = Math.max(peakBytes(), other.peakBytes());
     return switch (rank() > other.rank() ? this : other) {
-      case NotLinearizable(int completion, long _, long unused2) ->
+      case NotLinearizable(int completion, long _, long _) ->
           new NotLinearizable(completion, sum, peak);
       case BudgetExceeded exceeded ->
           new BudgetExceeded(exceeded.outOfMemory(), exceeded.completionsPassed(), sum, peak);
@@ -27,8 +27,7 @@ public sealed interface SearchResult {
    */
   private long rank() {
     return switch (this) {
-      case NotLinearizable(int completion, long _, long unused2) ->
-          2L + Integer.MAX_VALUE - completion;
+      case NotLinearizable(int completion, long _, long _) -> 2L + Integer.MAX_VALUE - completion;
       case BudgetExceeded _ -> 1;
       case Linearizable _ -> 0;
     };

@@ -50,8 +50,8 @@ class ConfigurationSelectionTest {
   void supersededConfigurationsAreNotChosen() {
     Frontier frontier = new Frontier(shape.layout);
     var _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0, 1), List.of(0))));
-    boolean unused2 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0), List.of(0))));
-    boolean unused3 = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(1), List.of(0))));
+    boolean _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0), List.of(0))));
+    boolean _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(1), List.of(0))));
     InFlight inFlight = new InFlight(shape.timeline, shape.layout.wordsPerSlotSet);
     assertThat(frontier.best(9, inFlight, Limits.NONE)).containsExactly(1, 2);
   }

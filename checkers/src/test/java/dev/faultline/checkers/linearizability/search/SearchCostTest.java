@@ -89,9 +89,8 @@ class SearchCostTest {
     String answer =
         switch (result) {
           case SearchResult.Linearizable _ -> "linearizable";
-          case SearchResult.NotLinearizable(int event, long _, long unused2) ->
-              "blocked at " + event;
-          case SearchResult.BudgetExceeded(boolean memory, int passed, long _, long unused2) ->
+          case SearchResult.NotLinearizable(int event, long _, long _) -> "blocked at " + event;
+          case SearchResult.BudgetExceeded(boolean memory, int passed, long _, long _) ->
               "out of " + (memory ? "memory" : "time") + " after " + passed;
         };
     return answer + ", " + result.states() + " states, " + (result.peakBytes() - before) + " bytes";

@@ -261,10 +261,10 @@ public record ConcurrencyService(
           }
         };
     var _ =
-        acquired.whenComplete((unused2, unused3) -> {
+        acquired.whenComplete((_, _) -> {
           store.removeListener(listener);
           if (acquired.isCancelled()) {
-            var unused4 = leaveQueue(leaderKey);
+            var _ = leaveQueue(leaderKey);
           }
         });
     if (!acquired.isDone()) {
@@ -291,7 +291,7 @@ public record ConcurrencyService(
         etcd.txn(ifKeyExists(leaderKey, get(leaderKey.getKey())))
             .whenComplete((response, failure) -> {
               if (failure != null) {
-                var unused2 = leaveQueue(leaderKey);
+                var _ = leaveQueue(leaderKey);
                 acquired.completeExceptionally(failure);
               } else if (response.getSucceeded() || !policy.keeps(Rule.RECHECK_LEASE_AFTER_WAIT)) {
                 onAcquired.accept(response.getHeader());

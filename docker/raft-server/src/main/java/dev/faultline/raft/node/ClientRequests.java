@@ -59,7 +59,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
     }
     var result = new CompletableFuture<R>();
     var _ =
-        result.whenComplete((unused2, unused3) -> {
+        result.whenComplete((_, _) -> {
           proposalPermits.release();
           proposalBytePermits.release(command.length);
         });
@@ -78,7 +78,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
       return CompletableFuture.failedStage(new DroppedException(Reason.TOO_MANY_REQUESTS, false));
     }
     var result = new CompletableFuture<Long>();
-    var _ = result.whenComplete((unused2, unused3) -> readPermits.release());
+    var _ = result.whenComplete((_, _) -> readPermits.release());
     submit(new NodeEvent.ReadRequested<>(result));
     return result;
   }

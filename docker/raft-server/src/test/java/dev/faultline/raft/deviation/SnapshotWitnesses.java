@@ -67,7 +67,7 @@ final class SnapshotWitnesses {
     private void step(Input input, long nowNanos) {
       for (Effect effect : consensus.step(List.of(input), nowNanos, 0)) {
         effects.add(effect);
-        if (effect instanceof Effect.Persist(long sequence, var _, var unused2, var unused3)) {
+        if (effect instanceof Effect.Persist(long sequence, var _, var _, var _)) {
           step(new Input.Persisted(sequence), nowNanos);
         }
       }

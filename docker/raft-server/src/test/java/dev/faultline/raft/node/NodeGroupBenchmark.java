@@ -74,7 +74,7 @@ final class NodeGroupBenchmark {
       var _ =
           request
               .send()
-              .whenComplete((unused2, error) -> {
+              .whenComplete((_, error) -> {
                 if (error != null) {
                   throw new CompletionException(error);
                 }

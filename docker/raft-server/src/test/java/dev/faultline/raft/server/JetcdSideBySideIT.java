@@ -159,7 +159,7 @@ class JetcdSideBySideIT {
               .watch(
                   text("a"),
                   WatchOption.builder().withRevision(2).build(),
-                  unused2 -> {},
+                  _ -> {},
                   failure -> refused.complete(failure.toString()))) {
         seen.add(refused.get());
       }

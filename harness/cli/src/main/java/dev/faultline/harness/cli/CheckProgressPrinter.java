@@ -36,7 +36,7 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
             this::printProgress, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
     try {
       Runtime.getRuntime().addShutdownHook(shutdownHook);
-    } catch (IllegalStateException unused2) {
+    } catch (IllegalStateException _) {
       // The JVM is already shutting down, and the previous file's hook has reported that.
     }
   }
@@ -53,7 +53,7 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
     var _ = timer.shutdownNow();
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    } catch (IllegalStateException unused2) {
+    } catch (IllegalStateException _) {
       // The JVM is already shutting down, so the hook cannot be removed.
     }
   }

@@ -81,7 +81,7 @@ public final class EventLog implements NodeWatch, Closeable {
           logEvent(event, preempted.thread() + " is preempted in " + preempted.location());
       case NodeEvent.SyscallReturned called ->
           logEvent(event, called.thread() + " calls " + summarize(called.call()));
-      case NodeEvent.Failed(var _, var unused2, Throwable cause) ->
+      case NodeEvent.Failed(var _, var _, Throwable cause) ->
           logEvent(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }

@@ -315,8 +315,7 @@ record HistoryCheck(
                     switch (configuredCheckerFor(candidate, display)) {
                       case LinearizabilityChecker perKeyChecker -> parts.check(perKeyChecker);
                       case Checker _
-                          when candidate
-                              instanceof Candidate.Transactional(var kind, var unused2) ->
+                          when candidate instanceof Candidate.Transactional(var kind, var _) ->
                           ReadDeadline.within(
                               remainingBudget.time(),
                               () -> transactionChecker(kind).check(source.file(), remainingBudget));

@@ -106,7 +106,7 @@ final class RunCommand extends FaultlineCommand {
       warnings.forEach(screen::note);
     }
     Run run = new Run(request, screen.listener());
-    try (GracefulExit unused2 = new GracefulExit(run::interrupt)) {
+    try (GracefulExit _ = new GracefulExit(run::interrupt)) {
       RunReport report = execute(run);
       replay.ifPresent(check -> check.compare(report).forEach(screen::note));
       print(json ? RunOutput.readRunJson(report) : report.screen(screen.style()));

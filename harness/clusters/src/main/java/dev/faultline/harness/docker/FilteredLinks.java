@@ -68,7 +68,7 @@ final class FilteredLinks implements ClusterLinks {
       onFault.run();
     }
     CompletableFuture<Set<Link>> edit =
-        lastFilterUpdate.handle((_, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
+        lastFilterUpdate.handle((_, _) -> desired).thenApplyAsync(this::applyStates, workers);
     lastFilterUpdate = edit;
     return edit.thenCompose(this::resetConnections).minimalCompletionStage();
   }
@@ -110,7 +110,7 @@ final class FilteredLinks implements ClusterLinks {
                               .resetConnections(pod(direction.to()), RESET_TIMEOUT);
                           return direction;
                         })
-                    .handle((_, unused2) -> "")
+                    .handle((_, _) -> "")
                     .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(resets).thenApply(_ -> 0L);

@@ -157,7 +157,7 @@ public final class LocalClientLauncher implements ClientLauncher {
                 try {
                   process.getOutputStream().write(bytes);
                   process.getOutputStream().flush();
-                } catch (IOException unused2) {
+                } catch (IOException _) {
                   // The request ends with the exit of the process, or with its timeout.
                 }
               },

@@ -149,7 +149,7 @@ public final class LinkProxies implements AutoCloseable {
       return CompletableFuture.failedFuture(new IOException("the link proxies are closed"));
     }
     CompletableFuture<Long> update =
-        lastUpdate.handle((_, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
+        lastUpdate.handle((_, _) -> desired).thenApplyAsync(this::applyStates, workers);
     lastUpdate = update;
     return update.minimalCompletionStage();
   }

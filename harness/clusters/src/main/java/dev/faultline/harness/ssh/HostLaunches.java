@@ -111,7 +111,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
             ? List.of(node, node.joining(layout.nodes()))
             : List.of(node)) {
       var _ = remoteLaunch(start);
-      var unused2 = initialFileContentsByPath(start);
+      var _ = initialFileContentsByPath(start);
     }
     if (layout.disksCanFail()) {
       var _ = files.rewrite(DiskAgent.classPath());

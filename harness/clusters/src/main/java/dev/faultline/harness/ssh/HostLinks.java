@@ -137,8 +137,7 @@ final class HostLinks implements ClusterLinks {
    * because the skew between links is not measured.
    */
   private CompletionStage<Long> enqueueEdit(Supplier<CompletableFuture<Void>> change) {
-    CompletableFuture<Void> edit =
-        lastEdit.handle((_, unused2) -> change).thenCompose(Supplier::get);
+    CompletableFuture<Void> edit = lastEdit.handle((_, _) -> change).thenCompose(Supplier::get);
     lastEdit = edit;
     return edit.thenApply(_ -> 0L);
   }

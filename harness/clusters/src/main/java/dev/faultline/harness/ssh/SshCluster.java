@@ -223,7 +223,7 @@ public final class SshCluster implements Closeable {
         NodeProvisioning.allocateExtraPorts(
             layout.system(),
             layout.nodes(),
-            (port, _) -> ports.computeIfAbsent(port, unused2 -> facts.assignPort()));
+            (port, _) -> ports.computeIfAbsent(port, _ -> facts.assignPort()));
     ClusterLinks createdLinks =
         layout.links() == LinkBackend.PACKETS
             ? new HostLinks(hosts.all(), peers, facts.assignedPorts())

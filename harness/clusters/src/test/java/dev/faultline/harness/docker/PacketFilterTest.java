@@ -56,7 +56,7 @@ class PacketFilterTest {
         Proxy.newProxyInstance(
             DockerClient.class.getClassLoader(),
             new Class<?>[] {DockerClient.class},
-            (_, method, unused2) -> {
+            (_, method, _) -> {
               throw new AssertionError(method);
             });
   }

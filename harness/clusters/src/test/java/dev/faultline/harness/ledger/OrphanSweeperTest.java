@@ -76,7 +76,7 @@ class OrphanSweeperTest {
       try (FileChannel file = FileChannel.open(Path.of(args[0]), StandardOpenOption.WRITE)) {
         var _ = file.lock();
         System.out.println("locked");
-        var unused2 = System.in.read();
+        var _ = System.in.read();
       }
     }
   }

@@ -205,7 +205,7 @@ final class ClientThread {
     @SuppressWarnings("CatchThrowable")
     void close(Client client) {
       try {
-        CompletionStage<?> closed = client.close().handle((_, unused2) -> "");
+        CompletionStage<?> closed = client.close().handle((_, _) -> "");
         allClosed = CompletableFuture.allOf(allClosed, closed.toCompletableFuture());
       } catch (Throwable _) {
         // As above.

@@ -183,8 +183,7 @@ public final class Interpreter {
       for (ClientThread thread : threads) {
         thread.close();
       }
-      TimedCall.start(
-          scheduler, deadline, "", closer::allClosed, (_, unused2) -> closed.complete(null));
+      TimedCall.start(scheduler, deadline, "", closer::allClosed, (_, _) -> closed.complete(null));
     });
     return closed;
   }

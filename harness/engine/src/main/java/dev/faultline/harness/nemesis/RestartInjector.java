@@ -116,7 +116,7 @@ final class RestartInjector extends Injector {
             context.access.call(
                 () -> context.access.cluster.terminate(node),
                 ClusterAccess.ACTION_TIMEOUT,
-                (_, unused2) -> awaitShutdownThenKill(deadlineNanos)));
+                (_, _) -> awaitShutdownThenKill(deadlineNanos)));
   }
 
   private Duration gracePeriod() {

@@ -87,7 +87,7 @@ public final class ClusterSession implements Closeable {
     try {
       return current.await(
           result
-              .handle((_, unused2) ->
+              .handle((_, _) ->
                   current
                       .blocking()
                       .call(() -> {

@@ -109,7 +109,7 @@ record RunExecutor(
             interruptions
                 .interrupted()
                 .handleAsync(
-                    (_, unused2) -> true,
+                    (_, _) -> true,
                     CompletableFuture.delayedExecutor(
                         CHECK_TIME_AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS)));
     CompletableFuture.anyOf(results.exceptionally(_ -> List.of()), stop).join();

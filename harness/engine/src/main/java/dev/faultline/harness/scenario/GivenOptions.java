@@ -266,7 +266,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
     for (YamlNode each :
         value instanceof YamlNode.Items(String _, var items) ? items : List.of(value)) {
       // The source is used, because options are stored with their references to secrets.
-      if (!(each instanceof YamlNode.Text(var unused2, var unused3, String text))) {
+      if (!(each instanceof YamlNode.Text(var _, var _, String text))) {
         throw new UserError(
             each.location(), "'" + key.word() + "' must be a value or a list of values");
       }

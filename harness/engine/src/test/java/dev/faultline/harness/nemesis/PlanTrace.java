@@ -59,7 +59,7 @@ final class PlanTrace implements FaultLog {
     PlanRunner runner = new PlanRunner(loop, cluster, plan, this);
     var _ = runner.begin();
     loop.runFor(Duration.ofSeconds(100));
-    var unused2 = runner.healAll();
+    var _ = runner.healAll();
     loop.runFor(Duration.ofSeconds(100));
     lines.addAll(cluster.acts);
   }

@@ -353,7 +353,7 @@ public record CampaignFile(
             .map(text -> Optional.of(parse(text, Seed::parse)))
             .toList();
       }
-      if (value instanceof YamlNode.Text(var unused2, String text, var unused3)
+      if (value instanceof YamlNode.Text(var _, String text, var _)
           && text.matches("\\d{1,6}")
           && Integer.parseInt(text) >= 1
           && Integer.parseInt(text) <= MAX_SEEDS) {

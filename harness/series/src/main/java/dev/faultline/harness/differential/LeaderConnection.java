@@ -100,7 +100,7 @@ final class LeaderConnection {
                 .thenCompose(_ -> open())
                 .thenCompose(_ ->
                     send(READ, probeTimeout)
-                        .handle((unused2, failure) ->
+                        .handle((_, failure) ->
                             failure == null || !Normalizer.isTransient(CallFailure.of(failure)))),
         running.start().readyTimeout(),
         answers -> answers ? "" : leader + " does not answer");

@@ -163,9 +163,7 @@ final class SequenceExecution {
     return ready.thenCompose(_ ->
         switch (step) {
           case Step.Request(Message request) ->
-              step.is(EtcdCall.WATCH)
-                  ? watch(request).thenApply(unused2 -> Answer.NONE)
-                  : call(request);
+              step.is(EtcdCall.WATCH) ? watch(request).thenApply(_ -> Answer.NONE) : call(request);
           case Step.Action action -> perform(action);
         });
   }

@@ -245,8 +245,7 @@ final class Server implements Closeable {
             LeaderConnection current = connection;
             if (current != null && !session.isSimulated()) {
               // A graceful shutdown can take seconds, and the data is not needed.
-              var _ =
-                  session.execute(running -> current.killAll().handle((unused2, unused3) -> true));
+              var _ = session.execute(running -> current.killAll().handle((_, _) -> true));
             }
           } finally {
             closeCluster();

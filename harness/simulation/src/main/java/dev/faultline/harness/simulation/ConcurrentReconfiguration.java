@@ -168,16 +168,16 @@ final class ConcurrentReconfiguration {
       target = pickRandom(isPhantom ? SimulatedSystem.PHANTOM_MEMBERS : nodes);
       var _ =
           (isPhantom ? addAndRemovePhantom(target) : removeAndReAdd(target))
-              .thenCompose(unused2 -> randomDelay())
+              .thenCompose(_ -> randomDelay())
               .thenRun(this::startNextChange);
     }
 
     private CompletionStage<Void> addAndRemovePhantom(String phantom) {
       return add(phantom)
-          .handle((_, unused2) -> null)
+          .handle((_, _) -> null)
           .thenCompose(_ -> randomDelay())
           .thenCompose(_ -> promote(phantom))
-          .handle((_, unused2) -> null)
+          .handle((_, _) -> null)
           .thenCompose(_ -> retryUntilSuccess(() -> remove(phantom)));
     }
 
@@ -247,8 +247,7 @@ final class ConcurrentReconfiguration {
     CompletionStage<Void> retryUntilSuccess(Supplier<CompletionStage<Void>> attempt) {
       return attempt
           .get()
-          .exceptionallyCompose(
-              _ -> randomDelay().thenCompose(unused2 -> retryUntilSuccess(attempt)));
+          .exceptionallyCompose(_ -> randomDelay().thenCompose(_ -> retryUntilSuccess(attempt)));
     }
 
     private CompletionStage<Void> randomDelay() {

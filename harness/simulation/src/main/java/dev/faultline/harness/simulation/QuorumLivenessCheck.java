@@ -138,9 +138,9 @@ final class QuorumLivenessCheck {
     var _ =
         clients
             .open(target.name)
-            .thenCompose(client ->
-                client.invoke(probeOperation()).whenComplete((unused2, unused3) -> client.close()))
-            .whenComplete((outcome, unused2) -> {
+            .thenCompose(
+                client -> client.invoke(probeOperation()).whenComplete((_, _) -> client.close()))
+            .whenComplete((outcome, _) -> {
               if (outcome instanceof Outcome.Ok) {
                 finish(null);
               } else {

@@ -65,7 +65,7 @@ class SimulatedMachineTest {
 
   @Test
   void aCrashTakesBackSomeEndOfWhatWasNotDurable() {
-    SimulatedCluster cluster = start((_, unused2) -> {});
+    SimulatedCluster cluster = start((_, _) -> {});
     List<Integer> survivors = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       int before = machine("n1").journal().entries().size();
@@ -141,7 +141,7 @@ class SimulatedMachineTest {
 
   @Test
   void aMonotonicClockGoesOnWhereItWasHoweverItsRateChanges() {
-    SimulatedCluster cluster = start((_, unused2) -> {});
+    SimulatedCluster cluster = start((_, _) -> {});
     List<Long> shown = new ArrayList<>();
     for (double rate : new double[] {2, 0.5, 1}) {
       cluster.setClock("n1", ClockState.runningAt(rate));
@@ -157,7 +157,7 @@ class SimulatedMachineTest {
 
   @Test
   void aTimerIsNeverEarlyByTheClockOfItsMachine() {
-    SimulatedCluster cluster = start((_, unused2) -> {});
+    SimulatedCluster cluster = start((_, _) -> {});
     long dueNanos = machine("n1").nowNanos() + A_WHILE.toNanos();
     List<Long> rung = new ArrayList<>();
     machine("n1").at(dueNanos, () -> rung.add(machine("n1").nowNanos()));
@@ -170,7 +170,7 @@ class SimulatedMachineTest {
 
   @Test
   void onlyTheWallClockJumps() {
-    SimulatedCluster cluster = start((_, unused2) -> {});
+    SimulatedCluster cluster = start((_, _) -> {});
     long before = machine("n1").nowNanos();
     cluster.setClock("n1", ClockState.offsetBy(Duration.ofDays(-1)));
     assertThat(machine("n1").nowNanos()).isEqualTo(before);

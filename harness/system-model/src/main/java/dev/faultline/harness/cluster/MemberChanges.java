@@ -171,7 +171,7 @@ public final class MemberChanges implements AutoCloseable {
                 ? recordingFailure(node, "remove", requestRemoval(node))
                 : hosts
                     .setExitAllowed(node, false)
-                    .thenCompose(unused2 -> failedStage("it is wanted again")))
+                    .thenCompose(_ -> failedStage("it is wanted again")))
         .thenRun(() -> setStage(node, Stage.REMOVED));
   }
 
@@ -411,7 +411,7 @@ public final class MemberChanges implements AutoCloseable {
   private synchronized CompletableFuture<Void> enqueue(Supplier<CompletionStage<Void>> change) {
     CompletableFuture<Void> completion =
         lastChange
-            .handle((_, unused2) -> null)
+            .handle((_, _) -> null)
             .thenCompose(_ -> isClosed() ? failedStage("the cluster is closed") : change.get());
     lastChange = completion;
     return completion;

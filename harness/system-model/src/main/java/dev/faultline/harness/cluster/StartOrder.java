@@ -51,8 +51,8 @@ public record StartOrder(Nodes nodes, Executor afterPollInterval) {
                           Objects.requireNonNull(starts.get(other.getKey()), other.getKey())
                               .thenCompose(started -> awaitMilestone(started, other.getValue())))
                       .toArray(CompletableFuture<?>[]::new))
-              .thenCompose(unused2 -> nodes.start(name))
-              .handle((unused2, failure) ->
+              .thenCompose(_ -> nodes.start(name))
+              .handle((_, failure) ->
                   failure == null
                       ? start.complete(name)
                       : allStarted.completeExceptionally(
@@ -60,8 +60,8 @@ public record StartOrder(Nodes nodes, Executor afterPollInterval) {
     });
     var _ =
         CompletableFuture.allOf(starts.values().toArray(CompletableFuture<?>[]::new))
-            .thenAccept(unused2 -> allStarted.complete("all"));
-    return allStarted.thenAccept(unused2 -> {});
+            .thenAccept(_ -> allStarted.complete("all"));
+    return allStarted.thenAccept(_ -> {});
   }
 
   /** Polls until {@code node} has reached the milestone, and completes with its name. */

@@ -374,7 +374,7 @@ public final class ThreadedCluster implements ManagedCluster {
     return runOnNode(
         node,
         target -> {
-          Set<String> faults = faultsAllowingExit.computeIfAbsent(node, unused2 -> new HashSet<>());
+          Set<String> faults = faultsAllowingExit.computeIfAbsent(node, _ -> new HashSet<>());
           var _ = allowed ? faults.add(fault) : faults.remove(fault);
           target.setAllowedExit(AllowedExit.during(faults));
         });

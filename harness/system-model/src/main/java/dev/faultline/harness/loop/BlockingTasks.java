@@ -36,7 +36,7 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
               }
             },
             executor)
-        .whenCompleteAsync((_, unused2) -> {}, scheduler::post);
+        .whenCompleteAsync((_, _) -> {}, scheduler::post);
   }
 
   /**
@@ -50,7 +50,7 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
         .thenCompose(resource -> {
           CompletionStage<T> result = CompletableFuture.completedFuture(resource).thenCompose(use);
           return result
-              .handle((_, unused2) ->
+              .handle((_, _) ->
                   call(() -> {
                     closer.close(resource);
                     return resource;

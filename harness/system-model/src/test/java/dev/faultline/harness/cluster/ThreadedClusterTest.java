@@ -110,7 +110,7 @@ class ThreadedClusterTest {
   void aNodeWhoseRemovalIsUndecidedGoesOnWhenItIsWantedAgain() {
     var _ = cluster.leave("n1");
     assertThat(removalIsAskedFor).succeedsWithin(SOON);
-    var unused2 = cluster.join("n1");
+    var _ = cluster.join("n1");
     assertThat(cluster.start("n1")).succeedsWithin(SOON);
     assertThat(done).containsExactly("join n1", "resume n1", "start n1");
   }

@@ -50,7 +50,7 @@ public final class AssertionPoller {
   public void begin() {
     if (!assertionFilesByProgram.isEmpty() && !isStopped) {
       lastPoll = poll();
-      lastPoll.whenComplete((_, unused2) -> log.scheduler().after(intervalNanos(), this::begin));
+      lastPoll.whenComplete((_, _) -> log.scheduler().after(intervalNanos(), this::begin));
     }
   }
 
@@ -62,10 +62,7 @@ public final class AssertionPoller {
     isStopped = true;
     return assertionFilesByProgram.isEmpty()
         ? lastPoll
-        : lastPoll
-            .handle((_, unused2) -> poll())
-            .thenCompose(last -> last)
-            .exceptionally(_ -> null);
+        : lastPoll.handle((_, _) -> poll()).thenCompose(last -> last).exceptionally(_ -> null);
   }
 
   private long intervalNanos() {

@@ -59,7 +59,7 @@ final class ChaosHistory {
    */
   static void add(Path history, List<ChaosLog.ExternalFault> faults) throws IOException {
     ChaosHistory merger = new ChaosHistory(history, faults);
-    HistoryReader.scan(history, (_, event, unused2) -> merger.noteClockAndPhaseTimes(event));
+    HistoryReader.scan(history, (_, event, _) -> merger.noteClockAndPhaseTimes(event));
     merger.rewriteWithExternalFaults();
   }
 
@@ -93,7 +93,7 @@ final class ChaosHistory {
       StringBuilder line = new StringBuilder();
       HistoryReader.scan(
           file,
-          (_, event, unused2) -> {
+          (_, event, _) -> {
             if (!Members.text(event.value(), FaultWindows.REPORTED_BY).isEmpty()
                 && event.isNemesis()) {
               return;

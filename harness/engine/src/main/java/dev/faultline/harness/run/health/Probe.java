@@ -25,8 +25,7 @@ final class Probe {
   static CompletionStage<Outcome> invoke(ClientFactory clients, String node, Operation operation) {
     return clients
         .open(node)
-        .thenCompose(
-            client -> client.invoke(operation).whenComplete((_, unused2) -> client.close()));
+        .thenCompose(client -> client.invoke(operation).whenComplete((_, _) -> client.close()));
   }
 
   static Reply reply(String node, Outcome outcome) {

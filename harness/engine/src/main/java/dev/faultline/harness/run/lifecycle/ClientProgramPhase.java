@@ -59,7 +59,7 @@ record ClientProgramPhase(
               ProgramPool pool = createPool(program.get(), cluster, launcher);
               return start(pool, cluster, launcher.log())
                   .thenCompose(_ -> {
-                    var unused2 =
+                    var _ =
                         pool.fatalError()
                             .thenAccept(error -> interruptions.abort(Cause.CLIENT, error));
                     return body.apply(request.system().withDriver(new ProgramDriver(pool)));

@@ -264,7 +264,7 @@ public final class ClusterPhase {
       pollMetrics(metrics, cluster, clock, finished);
     }
     return finished.runAfterBoth(
-        finished.handle((_, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
+        finished.handle((_, _) -> assertionPoller.end()).thenCompose(ended -> ended),
         () -> health = environment.health());
   }
 

@@ -74,8 +74,8 @@ public final class Interruptions {
     openedLog.complete(log);
     var _ =
         interrupted.whenComplete(
-            (unused2, unused3) -> log.post(new StopRequested(Cause.UNFINISHED, INTERRUPTED)));
-    var unused4 =
+            (_, _) -> log.post(new StopRequested(Cause.UNFINISHED, INTERRUPTED)));
+    var _ =
         failure.thenAccept(aborted ->
             log.post(new StopRequested(Cause.ofLabel(aborted.cause()), aborted.reason())));
   }

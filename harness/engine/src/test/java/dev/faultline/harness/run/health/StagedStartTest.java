@@ -177,7 +177,7 @@ class StagedStartTest {
     crashes = true;
     var _ = new Supervisor(stages, runLog, cluster, watch, () -> ActiveFaults.NONE);
     runLog.append(new Restarting("n3"));
-    var unused2 = play(cluster.start("n3"));
+    var _ = play(cluster.start("n3"));
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     scheduler.after(MINUTE.toNanos(), () -> over.complete(true));
     assertThat(play(over)).isCompleted();

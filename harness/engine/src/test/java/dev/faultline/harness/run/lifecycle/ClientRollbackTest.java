@@ -92,7 +92,7 @@ class ClientRollbackTest {
 
   private final class Store extends HealthyCluster {
     private final VirtualEnvironment environment =
-        new VirtualEnvironment((_, unused2) -> {
+        new VirtualEnvironment((_, _) -> {
           throw new AssertionError("its cluster is up");
         });
     private final int seed;

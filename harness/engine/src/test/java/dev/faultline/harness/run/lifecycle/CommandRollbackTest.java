@@ -99,7 +99,7 @@ class CommandRollbackTest {
 
   private final class Store extends HealthyCluster implements CommandRunner {
     private final VirtualEnvironment environment =
-        new VirtualEnvironment((_, unused2) -> {
+        new VirtualEnvironment((_, _) -> {
           throw new AssertionError("its cluster is up");
         });
     private final int seed;

@@ -50,7 +50,7 @@ class ReplicaObserverTest {
   @TempDir Path directory;
 
   private final VirtualEnvironment environment =
-      new VirtualEnvironment((_, unused2) -> {
+      new VirtualEnvironment((_, _) -> {
         throw new AssertionError("its cluster is up");
       });
   private final Registers registers = new Registers();

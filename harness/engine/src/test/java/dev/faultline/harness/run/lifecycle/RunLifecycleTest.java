@@ -87,7 +87,7 @@ class RunLifecycleTest {
                   new Fault(KILL, Target.ONE, List.of("n2")))));
 
   private final VirtualEnvironment environment =
-      new VirtualEnvironment((_, unused2) -> {
+      new VirtualEnvironment((_, _) -> {
         throw new AssertionError("its cluster is up");
       });
   private final VirtualScheduler scheduler = environment.scheduler;

@@ -96,8 +96,8 @@ class OwnLoaderIT {
       Map<String, Integer> known = new ConcurrentHashMap<>();
       both(
           "Map",
-          () -> known.computeIfAbsent("jar", unused2 -> read()),
-          new Loader(() -> known.computeIfAbsent("jar", unused2 -> 0)));
+          () -> known.computeIfAbsent("jar", _ -> read()),
+          new Loader(() -> known.computeIfAbsent("jar", _ -> 0)));
     }
   }
 

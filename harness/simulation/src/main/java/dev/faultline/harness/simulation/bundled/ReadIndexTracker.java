@@ -115,7 +115,7 @@ final class ReadIndexTracker {
       case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long requestTerm, long token))
           when isLeader && requestTerm == term ->
           pendingRequests.putIfAbsent(new ReadRequest(from, token), heartbeatRound);
-      case Input.Receive(var _, RaftMessage.ReadIndexResponse unused2) -> readIndexResponseCount++;
+      case Input.Receive(var _, RaftMessage.ReadIndexResponse _) -> readIndexResponseCount++;
       default -> {}
     }
   }

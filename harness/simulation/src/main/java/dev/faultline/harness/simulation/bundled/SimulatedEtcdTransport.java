@@ -167,7 +167,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
         .call(blockingCall::start, timeout)
         .whenComplete((_, failure) -> {
           if (failure != null && StageFailure.cause(failure) instanceof TimeoutException) {
-            var unused2 = connection.call(blockingCall::cancel, timeout);
+            var _ = connection.call(blockingCall::cancel, timeout);
           }
         });
   }

@@ -110,7 +110,7 @@ final class SimulatedWatchChannel implements WatchChannel {
       var _ =
           connection
               .call(node -> nodeSide.handleRequest(node, request), timeout)
-              .whenComplete((unused2, failure) -> {
+              .whenComplete((_, failure) -> {
                 // A later request must not take the place of one that may have been lost.
                 isSending = failure != null;
                 if (failure != null && !request.hasProgressRequest()) {

@@ -40,7 +40,7 @@ final class SharedMachines {
                   case "shared" ->
                       shared.computeIfAbsent(
                           (Class<?>) arguments[0],
-                          unused2 -> Objects.requireNonNull(((Supplier<?>) arguments[1]).get()));
+                          _ -> Objects.requireNonNull(((Supplier<?>) arguments[1]).get()));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -431,7 +431,7 @@ public record SystemFileRules(
     if (declared instanceof YamlNode.Items(String location, List<YamlNode> items)) {
       List<String> choices = new ArrayList<>();
       for (YamlNode item : items) {
-        if (!(item instanceof YamlNode.Text(var _, String text, var unused2))) {
+        if (!(item instanceof YamlNode.Text(var _, String text, var _))) {
           throw item.error("the values of an argument must be strings or numbers");
         }
         choices.add(text);
@@ -449,7 +449,7 @@ public record SystemFileRules(
     }
     Matcher range = RANGE.matcher(text.value());
     if (!range.matches()) {
-      return (_, unused2) -> text.value();
+      return (_, _) -> text.value();
     }
     long min = Long.parseLong(range.group(1));
     long max = Long.parseLong(range.group(2));

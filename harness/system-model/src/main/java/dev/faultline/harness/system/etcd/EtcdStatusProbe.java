@@ -39,7 +39,7 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
           nodeNamesByMemberId.put(status.getHeader().getMemberId(), node);
           return isZeroOrHasCachedName(status.getLeader())
               ? CompletableFuture.completedFuture(status)
-              : fetchMemberNames(node, timeout).handle((_, unused2) -> status);
+              : fetchMemberNames(node, timeout).handle((_, _) -> status);
         })
         .thenApply(status -> toStatus(node, status));
   }

@@ -104,7 +104,7 @@ record Template(String text, Map<String, String> fileVariables) {
     all.put("index", (node, _) -> oneBasedNodeIndex(node.node(), node));
     all.put("nodes", (node, _) -> "" + node.peers().size());
     all.put("data", (node, _) -> node.dataDirectory());
-    List.of(HERE, LIBRARIES, DRIVER, VERSION).forEach(of -> all.put(of, (_, unused2) -> ""));
+    List.of(HERE, LIBRARIES, DRIVER, VERSION).forEach(of -> all.put(of, (_, _) -> ""));
     all.put("heartbeat.ms", (_, options) -> "" + options.heartbeat().toMillis());
     all.put("election.ms", (_, options) -> "" + options.electionTimeout().toMillis());
     all.put("scheme", (node, _) -> scheme(node));

@@ -36,8 +36,7 @@ final class BuiltInFixture {
     try (ClientFactory clients = system.clients(Map.of("n1", node), Duration.ofSeconds(30))) {
       return clients
           .open("n1")
-          .thenCompose(
-              client -> client.invoke(operation).whenComplete((_, unused2) -> client.close()))
+          .thenCompose(client -> client.invoke(operation).whenComplete((_, _) -> client.close()))
           .toCompletableFuture()
           .join();
     }
