@@ -128,6 +128,11 @@
         <artifactId>vertx-grpc</artifactId>
         <version>${vertx-grpc.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
