@@ -24,6 +24,7 @@ import dev.faultline.harness.run.lifecycle.RestartSetup;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
