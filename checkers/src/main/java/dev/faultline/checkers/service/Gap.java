@@ -22,7 +22,10 @@ public final class Gap {
   private static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long SERIES_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** A longer time between two failures is no evidence: the machine may have been suspended. */
+  /**
+   * The longest time between two failures counts only this much: the machine may have been
+   * suspended.
+   */
   private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
 
   final Subject subject;
@@ -38,6 +41,9 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
+  /** Whether none of its failures was an answer. */
+  boolean isSilent = true;
+
   /** Whether it consists of timeouts that began soon after a fault. */
   boolean mayBeBacklog = true;
 
@@ -48,6 +54,7 @@ public final class Gap {
   private long firstEvidenceNanos;
   private long lastEvidenceNanos;
   private long unexcusedNanos;
+  private long longestStepNanos = MAX_STEP_NANOS;
   private boolean isSpontaneous;
 
   Gap(Subject subject, Attempt firstFailure, long servedNanos, @Nullable Gap previous) {
@@ -61,6 +68,7 @@ public final class Gap {
 
   void add(Attempt failure) {
     failures++;
+    isSilent &= failure.isUnanswered();
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(failure.traits());
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
@@ -81,8 +89,11 @@ public final class Gap {
       firstEvidenceNanos = failure.invokedNanos();
       isSpontaneous = hasRecovered;
     } else if (hasRecovered && !isExcused) {
-      unexcusedNanos +=
-          Math.clamp(nowNanos - Math.max(lastEvidenceNanos, settledNanos), 0, MAX_STEP_NANOS);
+      long stepNanos = Math.max(0, nowNanos - Math.max(lastEvidenceNanos, settledNanos));
+      // A longer step is evidence only if a request was waiting throughout.
+      stepNanos = Math.min(stepNanos, Math.max(MAX_STEP_NANOS, failure.latencyNanos()));
+      unexcusedNanos += Math.min(stepNanos, longestStepNanos);
+      longestStepNanos = Math.max(longestStepNanos, stepNanos);
       mayBeBacklog &= failure.isUnanswered() && servedNanos < settledNanos;
     }
     lastEvidenceNanos = nowNanos;
@@ -153,7 +164,7 @@ public final class Gap {
   /** Returns the probability that a system which merely sheds load has all these gaps. */
   public static double probabilityOf(List<Gap> gaps) {
     return gaps.stream()
-        .mapToDouble(gap -> StrictMath.pow(gap.subject.failureRate(), gap.evidence))
+        .mapToDouble(gap -> StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence))
         .reduce(1, (a, b) -> a * b);
   }
 

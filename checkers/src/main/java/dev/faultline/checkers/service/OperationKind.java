@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The subjects of one kind of operation. Keys and values are tracked once they have failed. */
 final class OperationKind {
@@ -36,9 +37,18 @@ final class OperationKind {
 
   private final Collection<OperationKind> allKinds;
 
-  OperationKind(String name, Collection<OperationKind> allKinds) {
+  /** Stands for all kinds together; null for that one itself. */
+  private final @Nullable OperationKind anyKind;
+
+  OperationKind(String name, Collection<OperationKind> allKinds, @Nullable OperationKind anyKind) {
+    this.anyKind = anyKind;
     this.name = name;
     this.allKinds = allKinds;
+  }
+
+  /** Returns how often requests of any kind fail through {@code node}. Shedding hits all kinds. */
+  double commonFailureRate(String node) {
+    return Objects.requireNonNullElse(anyKind, this).node(node).sampledFailureRate();
   }
 
   Subject node(String node) {

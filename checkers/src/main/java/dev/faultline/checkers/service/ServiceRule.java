@@ -108,11 +108,12 @@ public final class ServiceRule {
           gap.failures >= MIN_FAILURES_OF_KIND
               && gap.failures > 2 * kind.successesInGap
               && kind.relapses >= MIN_RETRIES;
-      // A silent node causes few failures of each kind, so simultaneous gaps of nodes add up.
+      // Simultaneous gaps of nodes add up. Among many kinds, a few would coincide by chance.
       case NODE ->
           Gap.probabilityOf(
                   others.stream()
                       .filter(other -> other.subject.scope == Scope.NODE)
+                      .filter(other -> other.subject.kind == kind)
                       .filter(gap::overlaps)
                       .toList())
               < SIGNIFICANCE;
@@ -138,7 +139,7 @@ public final class ServiceRule {
       }
     }
     return repeats > REPEATS_PER_RECOVERY * recoveries
-        && StrictMath.pow(gap.subject.failureRate(), repeats) < SIGNIFICANCE;
+        && StrictMath.pow(gap.subject.failureRateOutside(gap), repeats) < SIGNIFICANCE;
   }
 
   /** Describes a series of gaps, of which the latest is the first. */
@@ -152,7 +153,7 @@ public final class ServiceRule {
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
-        "from %s, %s %s for %s%s with no fault active; the last of %s ended with %s"
+        "from %s, %s %s for %s%s with no fault active; the last of %s ended with %s%s"
             .formatted(
                 Times.instant(series.getLast().startNanos),
                 gap.describeAmong(others),
@@ -160,7 +161,8 @@ public final class ServiceRule {
                 Times.duration(nanos),
                 series.size() > 1 ? " in " + series.size() + " outages" : "",
                 Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "failed attempt"),
-                FrequentErrors.describe(Objects.requireNonNull(last.error()))));
+                FrequentErrors.describe(Objects.requireNonNull(last.error())),
+                last.code().equals("http-429") ? "; if that is a rate limit, lower --rate" : ""));
   }
 
   static String propertyName(String kind) {

@@ -25,6 +25,10 @@ public final class ServiceView {
   private static final int MIN_SUCCESSES_OF_RELIABLE_NODE = 15;
 
   final Map<String, OperationKind> kinds = new LinkedHashMap<>();
+
+  /** All kinds together. Clients that wait for a silent node try each kind too rarely. */
+  private final OperationKind anyKind = new OperationKind("requests", List.of(), null);
+
   final Map<Integer, Event> pendingByProcess = new LinkedHashMap<>();
   private final Waits waits = new Waits(pendingByProcess.values());
 
@@ -140,13 +144,17 @@ public final class ServiceView {
   /** Adds a completed request. Called directly for those that a follow-up sends again. */
   public void add(Attempt attempt) {
     OperationKind kind =
-        kinds.computeIfAbsent(attempt.kind(), name -> new OperationKind(name, kinds.values()));
+        kinds.computeIfAbsent(
+            attempt.kind(), name -> new OperationKind(name, kinds.values(), anyKind));
     unconfirmed.removeIf(gap -> !gap.isOpen());
     hangs.add(attempt, waits);
     if (attempt.isFailure()) {
       failed(kind, attempt);
-    } else if (!attempt.isFailedComparison()) {
-      succeeded(kind, attempt);
+    } else {
+      anyKind.node(attempt.node()).succeeded(attempt);
+      if (!attempt.isFailedComparison()) {
+        succeeded(kind, attempt);
+      }
     }
     waits.add(attempt);
   }
@@ -185,19 +193,26 @@ public final class ServiceView {
             && node.lastSuccessNanos > lastDisturbedNanos;
     kind.relapses += blamesArguments ? 1 : 0;
     node.streak = failure.foundLockHeld() ? node.streak : 0;
-    kind.servingNodes.failed(failure);
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
-    Gap gap = node.failed(failure);
-    if (gap != null && !isDisturbed) {
-      addEvidence(gap, failure, isExcused || kind.hasEnoughNodesSince(gap.startNanos));
+    kind.servingNodes.failed(failure);
+    Gap nodeGap = node.failed(failure);
+    if (nodeGap != null && !isDisturbed) {
+      boolean isReplaced = kind.hasEnoughNodesSince(nodeGap.startNanos);
+      addEvidence(nodeGap, failure, isExcused || isReplaced);
+      // A follower need not serve every kind, so only failures that count for their own add up.
+      Gap common =
+          isReplaced || node.successes == 0 ? null : anyKind.node(failure.node()).failed(failure);
+      if (common != null) {
+        addEvidence(common, failure, isExcused);
+      }
     }
     kind.track(Scope.KEY, failure.keyTraits(), failure.invokedNanos());
     if (blamesArguments) {
       kind.track(Scope.VALUE, failure.valueTraits(), failure.invokedNanos());
     }
     for (Subject argument : kind.argumentsOf(failure)) {
-      gap = argument.failed(failure);
+      Gap gap = argument.failed(failure);
       if (gap != null && blamesArguments) {
         addEvidence(gap, failure, false);
       }

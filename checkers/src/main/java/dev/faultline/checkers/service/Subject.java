@@ -11,10 +11,10 @@ final class Subject {
     VALUE
   }
 
-  // The lowest assumed probabilities that a working operation fails. Failures of a node come in
-  // bursts, whereas those of an argument count only directly after a success.
-  private static final double MIN_NODE_FAILURE_RATE = 0.3;
-  private static final double MIN_ARGUMENT_FAILURE_RATE = 0.1;
+  // The lowest assumed probabilities that a working operation fails. Refusals of a node come in
+  // bursts. Timeouts do not, and failures of an argument count only directly after a success.
+  private static final double MIN_REFUSAL_RATE = 0.3;
+  private static final double MIN_FAILURE_RATE = 0.1;
 
   /** Only so many failures of each gap count towards the usual rate, so that outages do not. */
   private static final int MAX_SAMPLED_FAILURES = 15;
@@ -39,7 +39,12 @@ final class Subject {
   /** Like {@link #lastSuccessNanos}, but without late answers, which may come from a backlog. */
   private long servedNanos;
 
-  private @Nullable Gap lastInterruption;
+  /** The latest interruption that a prompt answer has followed. */
+  private @Nullable Gap previousInterruption;
+
+  /** The latest interruption, even if only a late answer has ended it. */
+  private @Nullable Gap latestInterruption;
+
   private long sampledFailures;
   private long sampledSuccesses;
 
@@ -63,11 +68,12 @@ final class Subject {
     lastSuccessNanos = Math.max(lastSuccessNanos, success.invokedNanos());
     Gap ended = gap;
     gap = null;
+    latestInterruption = ended != null && ended.isInterruption() ? ended : latestInterruption;
     if (ended != null && success.invokedNanos() < ended.lastFailure().invokedNanos()) {
       failed(ended.lastFailure()); // A late answer says nothing about a request that followed it.
     } else {
       servedNanos = lastSuccessNanos;
-      lastInterruption = ended != null && ended.isInterruption() ? ended : lastInterruption;
+      previousInterruption = latestInterruption;
     }
   }
 
@@ -76,17 +82,22 @@ final class Subject {
     if (failure.invokedNanos() < lastSuccessNanos) {
       return null;
     }
-    gap = gap == null ? new Gap(this, failure, servedNanos, lastInterruption) : gap;
+    gap = gap == null ? new Gap(this, failure, servedNanos, previousInterruption) : gap;
     gap.add(failure);
     return gap;
   }
 
   /** Returns the probability that a request fails while the system works, as with load shedding. */
-  double failureRate() {
+  double failureRateOutside(Gap excluded) {
     return isArgument()
-        ? Math.max(MIN_ARGUMENT_FAILURE_RATE, (kind.relapses + 1.0) / (kind.all.successes + 2))
+        ? Math.max(
+            MIN_FAILURE_RATE, (kind.relapses - excluded.evidence + 1.0) / (kind.all.successes + 2))
         : Math.max(
-            MIN_NODE_FAILURE_RATE,
-            (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + 2));
+            excluded.isSilent ? MIN_FAILURE_RATE : MIN_REFUSAL_RATE,
+            Math.max(sampledFailureRate(), kind.commonFailureRate(excluded.lastFailure().node())));
+  }
+
+  double sampledFailureRate() {
+    return (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + 2);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -58,6 +59,54 @@ class GeneratedOutagesTest {
         .filteredOn(seed -> ServiceRule.judge(historyOf(story, seed)).isEmpty() == story.isReported)
         .as("seeds with a wrong verdict")
         .isEmpty();
+  }
+
+  /** A few clients, which each wait for their answer, meet a node that holds all requests. */
+  @ParameterizedTest
+  @CsvSource({
+    "7, 60, 1, true",
+    "6, 10, 1, true",
+    "4, 10, 1, true",
+    "20, 60, 5, true",
+    "4, 60, 1, false",
+    "1.5, 5, 1, false",
+    "7, 60, 8, false"
+  })
+  void freezesAreReportedByTheirLength(
+      double seconds, int period, int timeout, boolean isReported) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int client = 0; client < 4; client++) {
+        long limit = (client == 0 ? 8L : timeout) * TIMEOUT;
+        for (long now = 0; now < 45_000; now += random.nextInt(1, 80)) {
+          long frozen =
+              now < 5_000 ? 0 : (long) (seconds * 1_000) - (now - 5_000) % (period * 1_000L);
+          String f = List.of("read", "write", "cas").get(random.nextInt(3));
+          Event call =
+              new Event(
+                  now * MILLISECOND,
+                  client,
+                  EventType.INVOKE,
+                  f,
+                  null,
+                  Json.NULL,
+                  "n1",
+                  null,
+                  null);
+          now += Math.clamp(frozen, 1, limit);
+          Event end =
+              frozen > limit
+                  ? call.fail(new OperationError("timeout", "", true))
+                  : call.ok(Json.NULL);
+          events.addAll(
+              List.of(
+                  call, end.at(now * MILLISECOND), nemesis(now, ServiceEvents.CALM, Json.NULL)));
+        }
+      }
+
+      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
+    }
   }
 
   private static History historyOf(Story story, long seed) {
@@ -112,6 +161,10 @@ class GeneratedOutagesTest {
               .at(end * MILLISECOND));
       events.add(nemesis(end, ServiceEvents.CALM, Json.NULL));
     }
+    return sorted(events);
+  }
+
+  private static History sorted(List<Event> events) {
     HistoryBuilder history = new HistoryBuilder();
     events.stream().sorted(Comparator.comparingLong(Event::timeNanos)).forEach(history::append);
     return history.build();

@@ -117,6 +117,28 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {27_111_453, 27_111_965})
+  void aFollowerThatGetsOnlyWritesIsNotOut(long seed) throws IOException {
+    GeneratedCase generated = new GeneratedCase(seed, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
+  @Test
+  void aRareKindIsShedLikeAllOthers() throws IOException {
+    GeneratedCase generated = new GeneratedCase(27_113_587, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
+  @Test
+  void theFailuresOfAValueDoNotMakeFailuresLookUsual() throws IOException {
+    GeneratedCase generated = new GeneratedCase(18_010_308, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
   @Test
   void transactionsThatHangOnPopularKeysAreReported() throws IOException {
     GeneratedCase generated = new GeneratedCase(936_123, directory);
