@@ -19,10 +19,10 @@ public final class ServiceEvents {
   public static final String RETRY = "retry";
 
   /**
-   * Confirms that neither a simulator fault nor overload explains the current outage. The rest of
-   * the history does not show that.
+   * The periods in which simulator faults, an overloaded machine or a backlog disturbed the system.
+   * The rest of the history does not show them, so outages are judged only if it has this event.
    */
-  public static final String CALM = "calm";
+  public static final String DISTURBANCES = "disturbances";
 
   static final String AGE = "agoNanos";
 

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Reports a gap that nothing excuses: one that is an {@linkplain Gap#MIN_OUTAGE outage}, or that a
+ * Reports a gap that nothing excuses: one that is an {@linkplain Outages outage}, or that a
  * {@link FollowUp} could not close. Random failures must be too unlikely to explain it.
  */
 public final class ServiceRule {
@@ -25,7 +25,7 @@ public final class ServiceRule {
   public static final int MIN_RETRIES = 3;
 
   /** A gap must be less probable than this. The limit is low because a run has many gaps. */
-  private static final double SIGNIFICANCE = 1e-8;
+  static final double SIGNIFICANCE = 1e-8;
 
   private static final int MIN_FAILURES_OF_KIND = 20;
 
@@ -42,7 +42,7 @@ public final class ServiceRule {
       if (isNemesis(history, index, ServiceEvents.FOLLOW_UP)) {
         followUps.add(FollowUp.of(history.event(index)));
       }
-      hasOutage |= isNemesis(history, index, ServiceEvents.CALM);
+      hasOutage |= isNemesis(history, index, ServiceEvents.DISTURBANCES);
     }
     if (followUps.isEmpty() && !hasOutage) {
       return List.of();
@@ -68,11 +68,8 @@ public final class ServiceRule {
   }
 
   private static Optional<Property> judgeOutages(ServiceView view) {
-    List<Gap> outages = view.outages.stream().filter(Gap::isOutage).toList();
-    return outages.stream()
-        .filter(gap -> gap.series().size() > 1 || isSignificant(gap, outages))
-        .findFirst()
-        .map(gap -> report(gap.series(), outages));
+    Outages outages = view.outages();
+    return outages.find().map(gaps -> report(gaps, List.copyOf(outages.interruptions)));
   }
 
   private static boolean isNemesis(History history, int index, String function) {
@@ -111,11 +108,7 @@ public final class ServiceRule {
       // Simultaneous gaps of nodes add up. Among many kinds, a few would coincide by chance.
       case NODE ->
           Gap.probabilityOf(
-                  others.stream()
-                      .filter(other -> other.subject.scope == Scope.NODE)
-                      .filter(other -> other.subject.kind == kind)
-                      .filter(gap::overlaps)
-                      .toList())
+                  others.stream().filter(gap::isSameOrPeer).toList())
               < SIGNIFICANCE;
       case KEY, VALUE ->
           Gap.probabilityOf(List.of(gap)) < SIGNIFICANCE
@@ -134,12 +127,12 @@ public final class ServiceRule {
     for (Subject value : gap.subject.kind.subjects().toList()) {
       if (value.trait.startsWith(argument)) {
         repeats +=
-            value.gap != null && value.gap.hasLasted(Gap.MIN_OUTAGE) ? value.gap.evidence - 1 : 0;
+            value.gap != null && value.gap.hasLasted(Outages.MIN_OUTAGE) ? value.gap.evidence - 1 : 0;
         recoveries += Math.min(1, value.successes);
       }
     }
     return repeats > REPEATS_PER_RECOVERY * recoveries
-        && StrictMath.pow(gap.subject.failureRateOutside(gap), repeats) < SIGNIFICANCE;
+        && StrictMath.pow(gap.assumedFailureRate(), repeats) < SIGNIFICANCE;
   }
 
   /** Describes a series of gaps, of which the latest is the first. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,11 +53,7 @@ public final class ServiceView {
   private Hangs hangs;
   @Nullable FollowUp followUp;
 
-  /** The outages that a {@link ServiceEvents#CALM} event has confirmed. */
-  final Set<Gap> outages = new LinkedHashSet<>();
-
-  /** The other outages that are open, or that the latest attempt has ended. */
-  private final Set<Gap> unconfirmed = new LinkedHashSet<>();
+  private final Outages outages = new Outages();
 
   /** Creates the view of a run whose clients mostly wait for {@code shortTimeoutNanos}. */
   public ServiceView(long shortTimeoutNanos) {
@@ -101,14 +96,10 @@ public final class ServiceView {
       case Phase.RECOVERED -> recoveredNanos = nowNanos;
       case Phase.EXITED, Phase.CORRUPTED, Phase.UNRECOVERED, "stopped" -> {
         isImpaired = true;
-        unconfirmed.clear();
-        outages.removeIf(Gap::isOpen); // Another property reports these.
+        outages.interruptions.removeIf(Gap::isOpen); // Another property reports these.
       }
       case "leader" -> hangs.disturbed(nowNanos);
-      case ServiceEvents.CALM -> {
-        confirmable().forEach(outages::add);
-        unconfirmed.removeAll(outages);
-      }
+      case ServiceEvents.DISTURBANCES -> outages.addDisturbances(event.value(), nowNanos);
       default -> {}
     }
   }
@@ -146,7 +137,6 @@ public final class ServiceView {
     OperationKind kind =
         kinds.computeIfAbsent(
             attempt.kind(), name -> new OperationKind(name, kinds.values(), anyKind));
-    unconfirmed.removeIf(gap -> !gap.isOpen());
     hangs.add(attempt, waits);
     if (attempt.isFailure()) {
       failed(kind, attempt);
@@ -230,19 +220,13 @@ public final class ServiceView {
 
   private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
     gap.addEvidence(failure, lastDisturbedNanos, isExcused);
-    if (!isExcused && !outages.contains(gap) && gap.isOutage()) {
-      unconfirmed.add(gap);
+    if (!isExcused) {
+      outages.add(gap);
     }
   }
 
-  /** Whether timeouts were a backlog shows only when they end. */
-  private Stream<Gap> confirmable() {
-    return unconfirmed.stream().filter(gap -> !(gap.mayBeBacklog && gap.isOpen()));
-  }
-
-  /** Returns when the outages began that a {@link ServiceEvents#CALM} event would now confirm. */
-  public OptionalLong unconfirmedOutageNanos() {
-    return confirmable().mapToLong(gap -> gap.series().getLast().startNanos).min();
+  public Outages outages() {
+    return outages;
   }
 
   /** Returns the hangs since the latest follow-up began or ended. */

@@ -11,11 +11,6 @@ final class Subject {
     VALUE
   }
 
-  // The lowest assumed probabilities that a working operation fails. Refusals of a node come in
-  // bursts. Timeouts do not, and failures of an argument count only directly after a success.
-  private static final double MIN_REFUSAL_RATE = 0.3;
-  private static final double MIN_FAILURE_RATE = 0.1;
-
   /** Only so many failures of each gap count towards the usual rate, so that outages do not. */
   private static final int MAX_SAMPLED_FAILURES = 15;
 
@@ -38,12 +33,6 @@ final class Subject {
 
   /** Like {@link #lastSuccessNanos}, but without late answers, which may come from a backlog. */
   private long servedNanos;
-
-  /** The latest interruption that a prompt answer has followed. */
-  private @Nullable Gap previousInterruption;
-
-  /** The latest interruption, even if only a late answer has ended it. */
-  private @Nullable Gap latestInterruption;
 
   private long sampledFailures;
   private long sampledSuccesses;
@@ -68,12 +57,10 @@ final class Subject {
     lastSuccessNanos = Math.max(lastSuccessNanos, success.invokedNanos());
     Gap ended = gap;
     gap = null;
-    latestInterruption = ended != null && ended.isInterruption() ? ended : latestInterruption;
     if (ended != null && success.invokedNanos() < ended.lastFailure().invokedNanos()) {
       failed(ended.lastFailure()); // A late answer says nothing about a request that followed it.
     } else {
       servedNanos = lastSuccessNanos;
-      previousInterruption = latestInterruption;
     }
   }
 
@@ -82,7 +69,7 @@ final class Subject {
     if (failure.invokedNanos() < lastSuccessNanos) {
       return null;
     }
-    gap = gap == null ? new Gap(this, failure, servedNanos, previousInterruption) : gap;
+    gap = gap == null ? new Gap(this, failure, servedNanos) : gap;
     gap.add(failure);
     return gap;
   }
@@ -90,11 +77,8 @@ final class Subject {
   /** Returns the probability that a request fails while the system works, as with load shedding. */
   double failureRateOutside(Gap excluded) {
     return isArgument()
-        ? Math.max(
-            MIN_FAILURE_RATE, (kind.relapses - excluded.evidence + 1.0) / (kind.all.successes + 2))
-        : Math.max(
-            excluded.isSilent ? MIN_FAILURE_RATE : MIN_REFUSAL_RATE,
-            Math.max(sampledFailureRate(), kind.commonFailureRate(excluded.lastFailure().node())));
+        ? (kind.relapses - excluded.evidence + 1.0) / (kind.all.successes + 2)
+        : Math.max(sampledFailureRate(), kind.commonFailureRate(excluded.lastFailure().node()));
   }
 
   double sampledFailureRate() {

@@ -45,8 +45,8 @@ public final class OperationProperties {
   private static final class Attempts {
     long successes;
 
-    /** The failures that followed a success of another kind, and so were not part of an outage. */
-    final List<Integer> isolatedFailures = new ArrayList<>();
+    /** In a part of the run, only the failures that followed a success, unlike those of a recovery. */
+    final List<Integer> failures = new ArrayList<>();
 
     int lastFailure = -1;
 
@@ -225,8 +225,8 @@ public final class OperationProperties {
         lastSuccess = event;
       } else if (period.isEmpty() || !isLastingRejection(event)) {
         // An operation must succeed once, but may be rejected for good later; see judgeRejections.
-        if (countsFailures && lastSuccess > attempts.lastFailure) {
-          attempts.isolatedFailures.add(event);
+        if (period.isEmpty() || (countsFailures && lastSuccess > attempts.lastFailure)) {
+          attempts.failures.add(event);
         }
         attempts.lastFailure = event;
       } else {
@@ -250,7 +250,7 @@ public final class OperationProperties {
     if (attempts.successes > 0) {
       return Property.held(name(kind, period), attempts.successes);
     }
-    List<Integer> failures = attempts.wasRejected ? List.of() : attempts.isolatedFailures;
+    List<Integer> failures = attempts.wasRejected ? List.of() : attempts.failures;
     String detail =
         "no "
             + kind

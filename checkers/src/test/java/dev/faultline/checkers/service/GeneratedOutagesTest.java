@@ -70,7 +70,8 @@ class GeneratedOutagesTest {
     "20, 60, 5, true",
     "4, 60, 1, false",
     "1.5, 5, 1, false",
-    "7, 60, 8, false"
+    "7, 60, 8, false",
+    "20, 60, 8, true"
   })
   void freezesAreReportedByTheirLength(
       double seconds, int period, int timeout, boolean isReported) {
@@ -99,9 +100,7 @@ class GeneratedOutagesTest {
               frozen > limit
                   ? call.fail(new OperationError("timeout", "", true))
                   : call.ok(Json.NULL);
-          events.addAll(
-              List.of(
-                  call, end.at(now * MILLISECOND), nemesis(now, ServiceEvents.CALM, Json.NULL)));
+          events.addAll(List.of(call, end.at(now * MILLISECOND)));
         }
       }
 
@@ -159,7 +158,6 @@ class GeneratedOutagesTest {
       events.add(
           (code.isEmpty() ? read.ok(Json.NULL) : read.fail(new OperationError(code, "", true)))
               .at(end * MILLISECOND));
-      events.add(nemesis(end, ServiceEvents.CALM, Json.NULL));
     }
     return sorted(events);
   }
@@ -167,6 +165,7 @@ class GeneratedOutagesTest {
   private static History sorted(List<Event> events) {
     HistoryBuilder history = new HistoryBuilder();
     events.stream().sorted(Comparator.comparingLong(Event::timeNanos)).forEach(history::append);
+    history.append(nemesis(200_000, ServiceEvents.DISTURBANCES, new Json.Array(List.of())));
     return history.build();
   }
 

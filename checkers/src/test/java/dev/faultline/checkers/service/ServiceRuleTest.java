@@ -24,6 +24,7 @@ class ServiceRuleTest {
   /** What happens in the eight seconds from the tenth on, unless it says otherwise. */
   enum Story {
     OUTAGE("order kept failing"),
+    OUTAGE_BEFORE_A_PAUSE("order kept failing"),
     OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
     ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
     LASTING_RELAPSE_SOON_AFTER_A_FAULT("order kept failing"),
@@ -46,7 +47,7 @@ class ServiceRuleTest {
     boolean fails(double second, int node, int item, SplittableRandom random) {
       boolean isInPeriod = second >= 10 && second < 18;
       return switch (this) {
-        case OUTAGE, OUTAGE_DURING_A_FAULT, OUTAGE_ON_A_BUSY_MACHINE, SOLD_OUT -> isInPeriod;
+        case OUTAGE, OUTAGE_BEFORE_A_PAUSE, OUTAGE_DURING_A_FAULT, OUTAGE_ON_A_BUSY_MACHINE, SOLD_OUT -> isInPeriod;
         case OUTAGE_OF_ONE_NODE -> isInPeriod && node == 2;
         case ONE_ITEM_ALWAYS_FAILS -> item == 3;
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
@@ -71,7 +72,7 @@ class ServiceRuleTest {
   @ParameterizedTest
   @EnumSource
   void onlyUnexcusedIntervalsAreReported(Story story) {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 10); seed++) {
       List<Property> found = ServiceRule.judge(historyOf(story, seed).build());
 
       if (story.report == null) {
@@ -150,9 +151,6 @@ class ServiceRuleTest {
       if (story.faultEnd() > 0 && (tick == 8 * SECOND || tick == story.faultEnd() * SECOND)) {
         history.append(nemesis(now, tick == 8 * SECOND ? "start" : "stop", fault));
       }
-      if (story != Story.OUTAGE_ON_A_BUSY_MACHINE && tick % SECOND == 0) {
-        history.append(nemesis(now, ServiceEvents.CALM, Json.NULL));
-      }
       int node = random.nextInt(1, 4);
       int item = random.nextInt(10);
       Json value = new Json.Obj(Map.of("id", Json.of(tick))).with("item", Json.of(item));
@@ -162,6 +160,16 @@ class ServiceRuleTest {
       history.append(order);
       history.append((fails ? order.fail(error) : order.ok(value)).at(now + 1));
     }
+    Outages observed = new Outages();
+    switch (story) {
+      case OUTAGE_ON_A_BUSY_MACHINE -> observed.disturbed(9 * SECOND, 12 * SECOND);
+      case SUSPENDED_MACHINE -> observed.disturbed(11 * SECOND, 31 * SECOND);
+      case OUTAGE_BEFORE_A_PAUSE -> observed.disturbed(17 * SECOND, 19 * SECOND);
+      case OUTAGE -> observed.disturbed(SECOND, 2 * SECOND);
+      default -> {}
+    }
+    history.append(
+        nemesis(60 * SECOND, ServiceEvents.DISTURBANCES, observed.disturbancesAt(60 * SECOND)));
     return history;
   }
 

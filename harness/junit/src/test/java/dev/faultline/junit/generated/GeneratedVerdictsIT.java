@@ -126,6 +126,12 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void aRequestThatHangsShowsOnlyTheMomentOfItsArrival() throws IOException {
+    GeneratedCase generated = new GeneratedCase(50_108_028, directory);
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
+  @Test
   void aRareKindIsShedLikeAllOthers() throws IOException {
     GeneratedCase generated = new GeneratedCase(27_113_587, directory);
 

@@ -206,6 +206,7 @@ final class RunLifecycle {
   }
 
   private CompletionStage<?> end() {
+    service.end();
     // A stopped run did not wait for recovery, and its history must not suggest that it did.
     if (state.isRunning()) {
       run.log.append(new PhaseBegan(Phase.END));

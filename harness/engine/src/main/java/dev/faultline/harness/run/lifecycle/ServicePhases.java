@@ -2,7 +2,6 @@ package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.Excuse;
-import dev.faultline.checkers.service.Gap;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.service.ServiceEvents;
 import dev.faultline.checkers.service.ServiceView;
@@ -14,7 +13,7 @@ import dev.faultline.harness.run.load.RestartDelay;
 import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
 import java.time.Duration;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -23,18 +22,18 @@ import java.util.concurrent.CompletionStage;
  * more requests follow the recovery. Confined to the scheduler's thread.
  */
 final class ServicePhases {
-  /** An overloaded machine explains an outage only if a request has recently taken this long. */
+  /** An overloaded machine explains an outage only while requests take this long. */
   private static final long SLOW_REQUEST_NANOS = Duration.ofMillis(500).toNanos();
-
-  private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final RunContext run;
   private final ServiceView view;
   private final ServiceFollowUp followUp;
   private final RestartDelay restartDelay;
   private boolean isCheckingBeforeRestart;
-  private long slowUntilNanos = Long.MIN_VALUE;
-  private long backlogUntilNanos = Long.MIN_VALUE;
+  private final Optional<SchedulingDelayMeter> pauses;
+
+  /** When the first slow request since the last prompt success was sent. */
+  private long slowSinceNanos = Long.MAX_VALUE;
 
   ServicePhases(RunContext run) {
     this.run = run;
@@ -56,32 +55,52 @@ final class ServicePhases {
         .holdRollback(
             open::hasServedSince, since -> open.isUndecided(since, run.scheduler.nowNanos()));
     run.log.on(Restarting.class, _ -> view.disturbedUntil(run.scheduler.nowNanos()));
-    run.log.onCompleted(this::observeEnvironment);
+    run.log.onCompleted(this::noteDisturbances);
+    this.pauses =
+        run.request.simulator().isPresent()
+            ? Optional.empty()
+            : Optional.of(new SchedulingDelayMeter(run.scheduler, this::notePause));
   }
 
-  /** During an outage, records that nothing explains it which the history cannot show. */
-  private void observeEnvironment(FinishedOperation finished) {
+  private void notePause(long nanos) {
+    if (Excuse.ofMachine(nanos, 0).isPresent()) {
+      view.outages().disturbed(run.scheduler.nowNanos() - nanos, run.scheduler.nowNanos());
+    }
+  }
+
+  /** Notes what has disturbed a request, and would not show in the history. */
+  private void noteDisturbances(FinishedOperation finished) {
+    long sent = finished.invokedNanos();
     long now = finished.completedNanos();
-    long latencyNanos = now - finished.invokedNanos();
-    if (latencyNanos > SLOW_REQUEST_NANOS) {
-      slowUntilNanos = now + RECENT_NANOS;
+    if (now - sent > run.scenario.load().timeout().toNanos() / 4) {
+      slowSinceNanos = Math.min(slowSinceNanos, sent);
+    } else if (finished.wasServed()) {
+      slowSinceNanos = Long.MAX_VALUE;
     }
-    // Slow answers to a reduced load show that the nodes are draining a queue.
-    if (run.trickle.isActive()
-        && finished.wasServed()
-        && latencyNanos > run.scenario.load().timeout().toNanos() / 4) {
-      backlogUntilNanos = now + RECENT_NANOS;
+    if (finished.wasServed()) {
+      // Slow answers to a reduced load show that the nodes are draining a queue.
+      if (run.trickle.isActive() && slowSinceNanos <= sent) {
+        view.outages().disturbed(slowSinceNanos, now);
+      }
+      return;
     }
-    OptionalLong outageNanos = view.unconfirmedOutageNanos();
-    if (outageNanos.isPresent()
-        && now > backlogUntilNanos
-        && run.state.excuse().isEmpty()
-        && run.environment.backgroundFaultsUntilNanos()
-            < Math.min(
-                outageNanos.getAsLong(), now - Gap.SETTLING_TIME.plus(Gap.MIN_OUTAGE).toNanos())
-        && (now > slowUntilNanos
-            || Excuse.ofMachine(0, Math.round(run.environment.loadPerProcessor())).isEmpty())) {
-      run.log.append(new Observed(ServiceEvents.CALM, Json.NULL));
+    long faultNanos = Math.min(now, run.environment.backgroundFaultsUntilNanos());
+    if (faultNanos > Long.MIN_VALUE) {
+      view.outages().disturbed(Math.min(sent, faultNanos), faultNanos);
+    }
+    if (run.state.excuse().isPresent()
+        || (now - sent > SLOW_REQUEST_NANOS
+            && Excuse.ofMachine(0, Math.round(run.environment.loadPerProcessor())).isPresent())) {
+      view.outages().disturbed(sent, now);
+    }
+  }
+
+  /** Stores the disturbances, but only after an outage, so that a healthy history has no trace. */
+  void end() {
+    pauses.ifPresent(SchedulingDelayMeter::stop);
+    if (view.outages().find().isPresent()) {
+      Json periods = view.outages().disturbancesAt(run.scheduler.nowNanos());
+      run.log.append(new Observed(ServiceEvents.DISTURBANCES, periods));
     }
   }
 
