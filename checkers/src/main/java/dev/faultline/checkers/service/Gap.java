@@ -31,11 +31,11 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
-  /**
-   * For how long sending a request was in vain, after the subject had recovered from any fault. The
-   * last wait does not count, because a request that hangs shows only the state at its arrival.
-   */
+  /** For how long sending a request was in vain, after its node had recovered from any fault. */
   long lostNanos;
+
+  /** How much longer those requests waited, if there were several. */
+  private long lastWaitNanos;
 
   /** When the last request was sent that got a prompt answer before it. */
   final long servedNanos;
@@ -64,9 +64,13 @@ public final class Gap {
 
   /**
    * Notes that no fault overlapped {@code failure}. Unless it is excused, the time since the
-   * previous such failure is lost, provided that the subject had recovered.
+   * previous such failure is lost. That does not hold for the recovery from a fault, which ends
+   * when the node serves again, and does not include a gap that had begun without the fault.
+   *
+   * @param hasNodeRecovered whether the node has since served a request with the same access
    */
-  void addEvidence(Attempt failure, long faultEndNanos, boolean isExcused) {
+  void addEvidence(
+      Attempt failure, long faultEndNanos, boolean hasNodeRecovered, boolean isExcused) {
     // Before the first fault, a late answer cannot come from a fault's backlog.
     boolean hasRecovered =
         servedNanos > faultEndNanos
@@ -76,12 +80,14 @@ public final class Gap {
       firstEvidenceNanos = sentNanos;
       lastSentNanos = sentNanos;
       isSpontaneous = hasRecovered;
-    } else if (hasRecovered && !isExcused) {
+    } else if (!isExcused
+        && (hasRecovered
+            || (hasNodeRecovered && subject.successes > 0)
+            || lostNanos >= Outages.MIN_INTERRUPTION_NANOS)) {
+      long fromNanos = Math.max(lastSentNanos, faultEndNanos + Outages.SETTLING_NANOS);
       lostNanos +=
-          Math.max(
-              0,
-              Math.min(sentNanos, lastEvidenceNanos + MAX_UNOBSERVED_NANOS)
-                  - Math.max(lastSentNanos, faultEndNanos + Outages.SETTLING_NANOS));
+          Math.max(0, Math.min(sentNanos, lastEvidenceNanos + MAX_UNOBSERVED_NANOS) - fromNanos);
+      lastWaitNanos = Math.max(0, failure.completedNanos() - Math.max(sentNanos, fromNanos));
     }
     lastSentNanos = Math.max(lastSentNanos, sentNanos);
     lastEvidenceNanos = failure.completedNanos();
@@ -91,9 +97,17 @@ public final class Gap {
     return subject.gap == this;
   }
 
-  /** Returns when its last failure outside of faults was sent. */
+  /**
+   * Returns the time that its clients have lost. A request that hangs shows only the state at its
+   * arrival, so the last waits count only if the node answered nothing at all meanwhile.
+   */
+  long totalNanos() {
+    return lostNanos + (subject.kind.isAnyKind() ? lastWaitNanos : 0);
+  }
+
+  /** Returns when its last failure outside of faults completed. */
   long endNanos() {
-    return lastSentNanos;
+    return lastEvidenceNanos;
   }
 
   /** Returns the failure that was sent last. */

@@ -59,7 +59,7 @@ public final class Hangs {
   public record Reads(Attempt served, Attempt unanswered, long readsPerTimeout) {}
 
   /** Reads and writes are separate, because a stalled disk or a follower holds up only writes. */
-  private record NodeAndAccess(String node, boolean isReadOnly) {}
+  record NodeAndAccess(String node, boolean isReadOnly) {}
 
   private static final class Service {
     final Set<String> servedKinds = new LinkedHashSet<>();

@@ -51,6 +51,10 @@ final class OperationKind {
     return Objects.requireNonNullElse(anyKind, this).node(node).sampledFailureRate();
   }
 
+  boolean isAnyKind() {
+    return anyKind == null;
+  }
+
   Subject node(String node) {
     return nodes.computeIfAbsent(
         node, _ -> new Subject(this, Scope.NODE, "through " + node, ServiceView.NEVER));

@@ -28,7 +28,7 @@ public final class Outages {
   /** A system may still react to a fault for this long, even though it has served again. */
   static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
+  static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** A period with a disturbance that is not a planned fault. */
@@ -42,7 +42,7 @@ public final class Outages {
   Outages() {}
 
   void add(Gap gap) {
-    if (gap.lostNanos >= MIN_INTERRUPTION_NANOS) {
+    if (gap.lostNanos >= MIN_INTERRUPTION_NANOS || gap.totalNanos() >= MIN_OUTAGE.toNanos()) {
       interruptions.add(gap);
     }
   }
@@ -124,7 +124,7 @@ public final class Outages {
   }
 
   private long unexcusedNanos(Gap gap) {
-    long nanos = gap.lostNanos;
+    long nanos = gap.totalNanos();
     for (Period each : disturbances) {
       if (each.untilNanos < gap.startNanos) {
         nanos = Math.min(nanos, gap.endNanos() - each.untilNanos - SETTLING_NANOS);

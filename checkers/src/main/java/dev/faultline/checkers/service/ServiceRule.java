@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Reports a gap that nothing excuses: one that is an {@linkplain Outages outage}, or that a
- * {@link FollowUp} could not close. Random failures must be too unlikely to explain it.
+ * Reports a gap that nothing excuses: one that is an {@linkplain Outages outage}, or that a {@link
+ * FollowUp} could not close. Random failures must be too unlikely to explain it.
  */
 public final class ServiceRule {
   /** So many failures of a repeated request need no statistics, because no load explains them. */
@@ -107,9 +107,7 @@ public final class ServiceRule {
               && kind.relapses >= MIN_RETRIES;
       // Simultaneous gaps of nodes add up. Among many kinds, a few would coincide by chance.
       case NODE ->
-          Gap.probabilityOf(
-                  others.stream().filter(gap::isSameOrPeer).toList())
-              < SIGNIFICANCE;
+          Gap.probabilityOf(others.stream().filter(gap::isSameOrPeer).toList()) < SIGNIFICANCE;
       case KEY, VALUE ->
           Gap.probabilityOf(List.of(gap)) < SIGNIFICANCE
               || (gap.evidence > 1 && failsWithSimilarValues(gap));
@@ -127,7 +125,9 @@ public final class ServiceRule {
     for (Subject value : gap.subject.kind.subjects().toList()) {
       if (value.trait.startsWith(argument)) {
         repeats +=
-            value.gap != null && value.gap.hasLasted(Outages.MIN_OUTAGE) ? value.gap.evidence - 1 : 0;
+            value.gap != null && value.gap.hasLasted(Outages.MIN_OUTAGE)
+                ? value.gap.evidence - 1
+                : 0;
         recoveries += Math.min(1, value.successes);
       }
     }

@@ -28,6 +28,9 @@ public final class ServiceView {
   /** All kinds together. Clients that wait for a silent node try each kind too rarely. */
   private final OperationKind anyKind = new OperationKind("requests", List.of(), null);
 
+  /** When the latest request was sent that succeeded promptly, and so came from no backlog. */
+  private final Map<Hangs.NodeAndAccess, Long> servedByAccess = new LinkedHashMap<>();
+
   final Map<Integer, Event> pendingByProcess = new LinkedHashMap<>();
   private final Waits waits = new Waits(pendingByProcess.values());
 
@@ -151,6 +154,9 @@ public final class ServiceView {
 
   private void succeeded(OperationKind kind, Attempt success) {
     kind.succeeded(success);
+    if (success.latencyNanos() < Outages.MIN_INTERRUPTION_NANOS) {
+      servedByAccess.merge(accessOf(success), success.invokedNanos(), Math::max);
+    }
     boolean isReadOnly = success.isReadOnly();
     if (!haveFaultsBegun) {
       (isReadOnly ? nodesThatRead : nodesThatWrote).add(success.node());
@@ -219,10 +225,15 @@ public final class ServiceView {
   }
 
   private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
-    gap.addEvidence(failure, lastDisturbedNanos, isExcused);
+    long servedNanos = servedByAccess.getOrDefault(accessOf(failure), NEVER);
+    gap.addEvidence(failure, lastDisturbedNanos, servedNanos > lastDisturbedNanos, isExcused);
     if (!isExcused) {
       outages.add(gap);
     }
+  }
+
+  private static Hangs.NodeAndAccess accessOf(Attempt attempt) {
+    return new Hangs.NodeAndAccess(attempt.node(), attempt.isReadOnly());
   }
 
   public Outages outages() {

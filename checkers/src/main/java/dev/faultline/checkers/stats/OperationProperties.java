@@ -45,7 +45,9 @@ public final class OperationProperties {
   private static final class Attempts {
     long successes;
 
-    /** In a part of the run, only the failures that followed a success, unlike those of a recovery. */
+    /**
+     * In a part of the run, only the failures that followed a success, unlike those of a recovery.
+     */
     final List<Integer> failures = new ArrayList<>();
 
     int lastFailure = -1;

@@ -71,7 +71,8 @@ class GeneratedOutagesTest {
     "4, 60, 1, false",
     "1.5, 5, 1, false",
     "7, 60, 8, false",
-    "20, 60, 8, true"
+    "6, 60, 1, true",
+    "15, 60, 10, true"
   })
   void freezesAreReportedByTheirLength(
       double seconds, int period, int timeout, boolean isReported) {
@@ -79,7 +80,7 @@ class GeneratedOutagesTest {
       SplittableRandom random = new SplittableRandom(seed);
       List<Event> events = new ArrayList<>();
       for (int client = 0; client < 4; client++) {
-        long limit = (client == 0 ? 8L : timeout) * TIMEOUT;
+        long limit = (client == 0 ? Math.max(8L, timeout) : timeout) * TIMEOUT;
         for (long now = 0; now < 45_000; now += random.nextInt(1, 80)) {
           long frozen =
               now < 5_000 ? 0 : (long) (seconds * 1_000) - (now - 5_000) % (period * 1_000L);
@@ -106,6 +107,27 @@ class GeneratedOutagesTest {
 
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
     }
+  }
+
+  /** The kind fails from {@code fromMillis} to second 40, and every tenth second is a fault. */
+  @ParameterizedTest
+  @CsvSource({"cas, 9500", "write|cas, 16500"})
+  void regularFaultsDoNotHideAnOutage(String kinds, int fromMillis) {
+    List<Event> events = new ArrayList<>();
+    for (int now = 0; now < 45_000; now += 20) {
+      if (now % 10_000 == 9_000 || now % 10_000 == 0) {
+        Json fault = new Json.Obj(Map.of("id", Json.of("f1")));
+        events.add(nemesis(now, now % 10_000 == 0 ? "stop" : "start", fault));
+      }
+      String f = List.of("read", "write", "cas").get(now / 20 % 3);
+      Event call =
+          new Event(now * MILLISECOND, 0, EventType.INVOKE, f, null, Json.NULL, "n1", null, null);
+      boolean fails = f.matches(kinds) && now > fromMillis && now < 40_000;
+      Event end = fails ? call.fail(new OperationError("http-500", "", true)) : call.ok(Json.NULL);
+      events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+    }
+
+    assertThat(ServiceRule.judge(sorted(events))).hasSize(1);
   }
 
   private static History historyOf(Story story, long seed) {

@@ -47,7 +47,12 @@ class ServiceRuleTest {
     boolean fails(double second, int node, int item, SplittableRandom random) {
       boolean isInPeriod = second >= 10 && second < 18;
       return switch (this) {
-        case OUTAGE, OUTAGE_BEFORE_A_PAUSE, OUTAGE_DURING_A_FAULT, OUTAGE_ON_A_BUSY_MACHINE, SOLD_OUT -> isInPeriod;
+        case OUTAGE,
+            OUTAGE_BEFORE_A_PAUSE,
+            OUTAGE_DURING_A_FAULT,
+            OUTAGE_ON_A_BUSY_MACHINE,
+            SOLD_OUT ->
+            isInPeriod;
         case OUTAGE_OF_ONE_NODE -> isInPeriod && node == 2;
         case ONE_ITEM_ALWAYS_FAILS -> item == 3;
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;

@@ -48,7 +48,7 @@ final class AnswerLog {
         && (isList
             ? isWrongList(request.key(), writes, sent, values)
             : isWrongValue(writes, sent, values))) {
-      truth.met("a wrong answer to " + request);
+      truth.met("a wrong answer to ", request);
     }
   }
 

@@ -1,11 +1,14 @@
 package dev.faultline.junit.generated;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** What really happened in all the runs of one command. Faultline never sees it. Thread-safe. */
 final class Truth {
   private volatile boolean hasMisbehaved;
   private volatile String failure = "";
+  private final Set<String> harmedKeys = new ConcurrentSkipListSet<>();
 
   /** Notes a misbehavior that no client needs to have noticed. */
   void misbehaved() {
@@ -16,6 +19,16 @@ final class Truth {
   void met(String description) {
     hasMisbehaved = true;
     failure = description;
+  }
+
+  /** Like {@link #met(String)}, for the answer to {@code request}. */
+  void met(String description, Store.Request request) {
+    met(description + request);
+    harmedKeys.add(request.key());
+  }
+
+  Set<String> harmedKeys() {
+    return harmedKeys;
   }
 
   boolean hasMisbehaved() {
