@@ -113,7 +113,12 @@ public record MaskedEvidence(RunDirectory run) {
   }
 
   private static boolean hasNoSecret(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+    return !hasSecret(Files.newInputStream(file));
+  }
+
+  /** Returns whether {@code in} contains a known secret, and closes it. */
+  public static boolean hasSecret(InputStream in) throws IOException {
+    try (in) {
       String text = "";
       for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
           chunk.length > 0;
@@ -121,10 +126,10 @@ public record MaskedEvidence(RunDirectory run) {
         String overlap = text.substring(Math.max(0, text.length() - HEAD_BYTES));
         text = overlap + new String(chunk, StandardCharsets.ISO_8859_1);
         if (SecretMask.OUTPUT.isIn(text)) {
-          return false;
+          return true;
         }
       }
-      return true;
+      return false;
     }
   }
 

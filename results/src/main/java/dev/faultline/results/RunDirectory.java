@@ -32,6 +32,12 @@ public record RunDirectory(Path path) {
   /** The name of the pointer to the newest run. */
   public static final String LATEST = "latest";
 
+  /**
+   * The name of the directory next to runs that holds their builds. It is hidden, so that wildcards
+   * and most uploads skip it.
+   */
+  public static final String BUILDS = ".faultline-builds";
+
   private static final String HISTORY = "history.ndjson";
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);

@@ -95,7 +95,9 @@ class SimulatedImagesIT {
 
     buildImage("store.tar", 2, "store");
 
-    assertThat(faultline(0, replay)).containsIgnoringWhitespaces("recorded with a different image");
+    assertThat(faultline(1, replay)).contains("stored build", "The replay matches");
+    assertThat(faultline(0, replay + " --image store.tar"))
+        .containsIgnoringWhitespaces("recorded with a different image");
     assertThat(faultline(0, "confirm " + run)).doesNotContain("not available");
   }
 

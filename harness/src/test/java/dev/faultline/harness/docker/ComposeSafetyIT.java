@@ -31,6 +31,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -307,6 +308,7 @@ class ComposeSafetyIT {
             false,
             /* clocksCanBeSet= */ false,
             hasUpgrade ? Optional.of(toSameImage) : Optional.empty()),
+        Map.of(),
         ledger,
         new SplittableRandom(),
         new ClusterEvents() {

@@ -170,6 +170,7 @@ class ComposedClusterIT {
             false,
             /* clocksCanBeSet= */ true,
             Optional.empty()),
+        Map.of(),
         ledger,
         new SplittableRandom(),
         new ClusterEvents() {

@@ -17,6 +17,7 @@ import dev.faultline.nemeses.NodeCondition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -63,7 +64,8 @@ class NodeContainerIT {
     Path log = directory.resolve("logs/node.log");
     try (RunLedger ledger = RunLedger.open(directory.resolve("ledgers"), "test-container");
         DockerInfrastructure infrastructure =
-            DockerInfrastructure.create(layout, ledger, new SplittableRandom(), new Events())) {
+            DockerInfrastructure.create(
+                layout, Map.of(), ledger, new SplittableRandom(), new Events())) {
       NodeContainer node =
           new NodeContainer(
               infrastructure,

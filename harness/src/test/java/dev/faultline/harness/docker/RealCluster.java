@@ -75,6 +75,7 @@ final class RealCluster implements AutoCloseable {
                 false,
                 /* clocksCanBeSet= */ true,
                 Optional.empty()),
+            Map.of(),
             ledger,
             new SplittableRandom(),
             new ClusterEvents() {

@@ -2,6 +2,7 @@ package dev.faultline.results.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.page.HtmlPage;
 import dev.faultline.results.text.MarkupWriter;
 import dev.faultline.results.text.NumberText;
@@ -177,16 +178,21 @@ public final class RunServer implements AutoCloseable {
         List.of("report.html", "campaign.html", "compare.html");
 
     /**
-     * Resolves the slash-separated path {@code name}. Returns empty if it does not exist or lies
-     * outside the root.
+     * Resolves the slash-separated path {@code name}. Returns empty if it does not exist, lies
+     * outside the root, or belongs to a stored build.
      */
     Optional<Path> find(String name) {
       try {
         Path real = root.resolve(name.replaceAll("^/+", "")).toRealPath();
-        return real.startsWith(root) ? Optional.of(real) : Optional.empty();
+        return real.startsWith(root) && !isStoredBuild(real) ? Optional.of(real) : Optional.empty();
       } catch (IOException | InvalidPathException _) {
         return Optional.empty();
       }
+    }
+
+    private static boolean isStoredBuild(Path file) {
+      return file.endsWith(RunDirectory.BUILDS)
+          || file.resolveSibling("").endsWith(RunDirectory.BUILDS);
     }
 
     /**
@@ -209,7 +215,7 @@ public final class RunServer implements AutoCloseable {
       try (ZipOutputStream zip = new ZipOutputStream(out);
           Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.toList()) {
-          if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+          if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !isStoredBuild(file)) {
             ZipEntry entry = new ZipEntry(base.relativize(file).toString().replace('\\', '/'));
             entry.setLastModifiedTime(Files.getLastModifiedTime(file));
             zip.putNextEntry(entry);
@@ -229,7 +235,7 @@ public final class RunServer implements AutoCloseable {
       page.open("table");
       List<Path> entries;
       try (Stream<Path> listed = Files.list(directory)) {
-        entries = listed.sorted().toList();
+        entries = listed.filter(entry -> !isStoredBuild(entry)).sorted().toList();
       }
       for (Path entry : entries) {
         String file = String.valueOf(entry.getFileName());

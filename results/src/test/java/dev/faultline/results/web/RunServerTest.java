@@ -90,6 +90,19 @@ class RunServerTest {
   }
 
   @Test
+  void storedBuildsAreNeitherServedNorListed() throws IOException {
+    Path store = Files.createDirectory(directory.resolve("results/runs/" + RunDirectory.BUILDS));
+    Files.writeString(store.resolve("program"), "the user's");
+
+    assertThat(get("/files/runs/" + RunDirectory.BUILDS).status()).isEqualTo(404);
+    assertThat(get("/files/runs/" + RunDirectory.BUILDS + "/program").status()).isEqualTo(404);
+    assertThat(get("/files/runs").text()).contains("broken").doesNotContain(RunDirectory.BUILDS);
+    assertThat(get("/archive/runs.zip").body())
+        .contains("broken")
+        .doesNotContain(RunDirectory.BUILDS);
+  }
+
+  @Test
   void aMalformedRunDoesNotBreakTheIndex() throws IOException {
     Path path = Files.createDirectories(directory.resolve("results/runs/malformed"));
     Files.writeString(path.resolve("run.json"), "{\"version\": 99}");

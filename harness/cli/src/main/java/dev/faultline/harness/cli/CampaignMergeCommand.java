@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.campaign.AcceptedFindings;
+import dev.faultline.harness.scenario.BuildStore;
 import dev.faultline.harness.series.CampaignNight;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
@@ -44,6 +45,9 @@ final class CampaignMergeCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err());
     CampaignMerge merge = new CampaignMerge(shards);
     StoredCampaign merged = merge.writeTo(output.out);
+    for (StoredCampaign shard : shards) {
+      BuildStore.in(output.out).addFrom(shard.directory().path(), screen::note);
+    }
     if (!merged.campaign().hasMixedBuilds()) {
       ShardOptions.reportMixedBuilds(
           shards.stream()

@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.campaign.OldRunCleaner;
+import dev.faultline.harness.scenario.BuildStore;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignReports;
@@ -65,10 +66,16 @@ final class CampaignOutput {
         : HistoryReadingOptions.parseBytes("--keep-size", keepSize);
   }
 
+  /** Deletes the runs beyond the limits, and the builds to which no run refers any more. */
   void deleteOldRuns(RunOutput screen, CampaignComparison comparison) throws IOException {
-    if (keep == null && keepSize == null) {
-      return;
+    if (keep != null || keepSize != null) {
+      deleteRunsBeyondLimits(screen, comparison);
     }
+    BuildStore.in(out).removeUnused(screen::note);
+  }
+
+  private void deleteRunsBeyondLimits(RunOutput screen, CampaignComparison comparison)
+      throws IOException {
     long maxBytes = parseKeepSizeBytes();
     OldRunCleaner cleaner =
         new OldRunCleaner(

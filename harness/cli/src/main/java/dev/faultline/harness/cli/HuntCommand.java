@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.scenario.BuildStore;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.series.HuntDirectory;
@@ -160,6 +161,7 @@ final class HuntCommand extends FaultlineCommand {
     HuntFile hunt = resume ? loadHuntToResume() : newHunt();
     try (HuntScreen screen = new HuntScreen(new RunOutput(err(), progress))) {
       HuntOutcome outcome = new HuntSession(hunt, options, screen).execute();
+      BuildStore.in(out).removeUnused(screen::note);
       print(json ? outcome.json() : outcome.text(untilFound));
       return outcome.exitCode().status();
     }
@@ -180,7 +182,8 @@ final class HuntCommand extends FaultlineCommand {
     run.out = out;
     run.json = json;
     run.options.progress = progress;
-    return run.execute(new HuntDirectory(out).findRun(number, notes));
+    ScenarioSource source = new HuntDirectory(out).findRun(number, notes);
+    return run.execute(source, source.load());
   }
 
   private HuntFile newHunt() throws IOException {

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.scenario.BuildStore;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.series.HuntMerge;
 import dev.faultline.harness.series.HuntOptions;
@@ -67,6 +68,9 @@ final class HuntMergeCommand extends FaultlineCommand {
       return PatchedJvmCommand.run(spec, List.of(repeated.get()));
     }
     HuntOutcome outcome = merge.write();
+    for (Path shard : directories) {
+      BuildStore.in(out).addFrom(shard, new RunOutput(err())::note);
+    }
     print(json ? outcome.json() : outcome.text(/* withDetails= */ false));
     ExitCode code = outcome.exitCode();
     if (code == ExitCode.VALID) {

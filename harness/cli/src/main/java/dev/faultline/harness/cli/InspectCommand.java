@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.ClusterKind;
@@ -108,7 +109,7 @@ final class InspectCommand extends FaultlineCommand {
         return PatchedJvmCommand.run(spec, List.of(scenario));
       }
       ReplayCheck check = new ReplayCheck(directory, setup.request());
-      check.changedPrograms().ifPresent(new RunOutput(err())::note);
+      check.buildNote().ifPresent(new RunOutput(err())::note);
       Path dumpDirectory = Inspection.createDumpDirectory(directory, time);
       CompletableFuture<Void> stopSignal = new CompletableFuture<>();
       try (GracefulExit _ = new GracefulExit(() -> stopSignal.complete(null))) {
@@ -127,7 +128,8 @@ final class InspectCommand extends FaultlineCommand {
   }
 
   /** Prints the result, and returns the exit status. */
-  private int report(Optional<Inspection> result, Duration time, Path dumpDirectory) {
+  private int report(Optional<Inspection> result, Duration time, Path dumpDirectory)
+      throws IOException {
     ScreenStyle style = new RunOutput(err()).style();
     String unknown = ExitCode.UNKNOWN.label();
     String instant = NumberText.seconds(time.toNanos()) + " s";
@@ -155,17 +157,18 @@ final class InspectCommand extends FaultlineCommand {
     inspection
         .nodes()
         .forEach(node -> screen.text(node.name(), describeConditionAndFiles(node, dumpDirectory)));
-    inspection.nodes().stream()
-        .flatMap(node -> node.snapshot().cores().stream())
-        .findFirst()
-        .ifPresent(core ->
-            screen.verbatim(
-                "debug",
-                ShellCommand.joinQuoted(
-                    List.of(
-                        "gdb",
-                        core.program().toString(),
-                        ShellCommand.portablePath(core.file())))));
+    Optional<NodeSnapshot.Core> core =
+        inspection.nodes().stream().flatMap(node -> node.snapshot().cores().stream()).findFirst();
+    if (core.isPresent()) {
+      Path program = core.get().program();
+      if (RestoredFiles.namedIn(program.toString()).isPresent()) { // It is deleted on exit.
+        program = Files.copy(program, core.get().file().resolveSibling("program"));
+      }
+      screen.verbatim(
+          "debug",
+          ShellCommand.joinQuoted(
+              List.of("gdb", program.toString(), ShellCommand.portablePath(core.get().file()))));
+    }
     print(screen.endWith("files", ShellCommand.portablePath(dumpDirectory)));
     return inspection.divergence().isPresent() ? ExitCode.UNKNOWN.status() : 0;
   }

@@ -8,6 +8,7 @@ import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.BuildStore;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioSource;
@@ -70,12 +71,12 @@ final class RunCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    return execute(new ScenarioSource(ScenarioOptions.commandLine(spec), options.file));
+    ScenarioSource source = new ScenarioSource(ScenarioOptions.commandLine(spec), options.file);
+    return execute(source, source.loadWithStoredBuild());
   }
 
   /** Executes a run, prints its result, and returns the exit status. */
-  int execute(ScenarioSource source) throws IOException, EnvironmentException {
-    GivenOptions all = source.load();
+  int execute(ScenarioSource source, GivenOptions all) throws IOException, EnvironmentException {
     StoredScenario.requireSystemFile(all);
     Scenario scenario = Scenario.resolve(all);
     events.check(this, scenario);
@@ -90,7 +91,8 @@ final class RunCommand extends FaultlineCommand {
 
       warnings.addAll(setup.warnings());
       Optional<ReplayCheck> replay = ReplayCheck.find(request, source.file());
-      replay.flatMap(ReplayCheck::changedPrograms).ifPresent(new RunOutput(err())::note);
+      (replay.isPresent() ? replay.get().buildNote() : ReplayCheck.storedBuildNote(request))
+          .ifPresent(new RunOutput(err())::note);
       return events.executeWithEventLog(
           this, request, watched -> runAndPrintResult(watched, warnings, replay));
     }
@@ -109,6 +111,7 @@ final class RunCommand extends FaultlineCommand {
     try (GracefulExit _ = new GracefulExit(run::interrupt)) {
       RunReport report = execute(run);
       replay.ifPresent(check -> check.compare(report).forEach(screen::note));
+      BuildStore.in(out).removeUnused(screen::note);
       print(json ? RunOutput.readRunJson(report) : report.screen(screen.style()));
       return report.exitCode().status();
     }

@@ -9,12 +9,14 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.ScenarioSource;
 import dev.faultline.harness.scenario.SecretReferences;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.series.HuntDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,7 +184,10 @@ final class ScenarioOptions {
    */
   private static GivenOptions read(Path file) {
     try {
-      return GivenOptions.read(file);
+      GivenOptions options = GivenOptions.read(file);
+      return options.value(ClusterSettings.PLUGIN).stream().allMatch(Files::exists)
+          ? options
+          : new ScenarioSource(Map.of(), file).loadWithStoredBuild();
     } catch (IOException | UserError _) {
       return GivenOptions.NONE;
     }

@@ -123,7 +123,7 @@ final class ShrinkCommand extends FaultlineCommand {
         parseOption(
             "--time-limit", timeLimit == null ? defaultLimit : timeLimit, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
-    finding.changedPrograms().ifPresent(output::note);
+    finding.buildNote().ifPresent(output::note);
     output.printLine("minimizing: " + finding.report().summary().reason());
     output.printLine("  " + finding.describeSize());
     if (!simulated) {

@@ -101,7 +101,8 @@ final class ContainerFactory {
     ContainerImage image = service.image();
     CreateContainerCmd create =
         client
-            .createContainerCmd(image.reference())
+            .createContainerCmd(
+                infrastructure.engine.pinned(image.reference(), infrastructure.imageIds))
             .withLabels(infrastructure.runResourceLabels())
             .withEnv(environment)
             .withAttachStdout(true)

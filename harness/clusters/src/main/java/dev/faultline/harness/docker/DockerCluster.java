@@ -36,14 +36,19 @@ public final class DockerCluster {
    * Creates a cluster. On return, the network, pods and links are up, and the nodes' containers
    * exist but have not been started.
    *
+   * @param imageIds the images to use, by name, if the engine has them
    * @param random chooses the subnet; should differ between runs
    * @throws EnvironmentException if there is no engine, or an image is unavailable
    */
   public static ManagedCluster create(
-      ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
+      ClusterLayout layout,
+      Map<String, String> imageIds,
+      RunLedger ledger,
+      RandomGenerator random,
+      ClusterEvents events)
       throws IOException, EnvironmentException {
     DockerInfrastructure infrastructure =
-        DockerInfrastructure.create(layout, ledger, random, events);
+        DockerInfrastructure.create(layout, imageIds, ledger, random, events);
     Map<String, Service> services = infrastructure.services;
     Map<String, Pod> pods = infrastructure.pods;
     ClusterLinks links = null;

@@ -58,6 +58,9 @@ final class DockerInfrastructure implements Closeable {
   /** The same services after the run's upgrade; empty if it has none. */
   final Map<String, Service> upgradedServices = new LinkedHashMap<>();
 
+  /** See {@link Engine#pinned}. */
+  final Map<String, String> imageIds = new LinkedHashMap<>();
+
   final ClusterDisks disks;
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
@@ -89,7 +92,11 @@ final class DockerInfrastructure implements Closeable {
   }
 
   static DockerInfrastructure create(
-      ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
+      ClusterLayout layout,
+      Map<String, String> imageIds,
+      RunLedger ledger,
+      RandomGenerator random,
+      ClusterEvents events)
       throws IOException, EnvironmentException {
     Map<String, Service> services = services(layout);
     Map<String, Service> upgraded =
@@ -103,7 +110,8 @@ final class DockerInfrastructure implements Closeable {
     images.ensure(Pod.IMAGE, Optional.of(Pod.IMAGE_RECIPE));
     Set<String> ensured = new HashSet<>();
     for (Service service : Iterables.concat(services.values(), upgraded.values())) {
-      if (ensured.add(service.image().reference())) {
+      String name = service.image().reference();
+      if (ensured.add(name) && engine.pinned(name, imageIds).equals(name)) {
         images.ensure(service);
       }
     }
@@ -112,6 +120,7 @@ final class DockerInfrastructure implements Closeable {
         new DockerInfrastructure(
             engine, events, services, layout.nodes(), ledger, new Ports(random));
     infrastructure.upgradedServices.putAll(upgraded);
+    infrastructure.imageIds.putAll(imageIds);
     try {
       infrastructure.startPods(layout, random);
       infrastructure.mounts.copy(

@@ -139,6 +139,11 @@ public final class Engine {
     }
   }
 
+  /** Returns the id that {@code ids} gives an image if the engine has it, and else its name. */
+  public String pinned(String reference, Map<String, String> ids) {
+    return Optional.ofNullable(ids.get(reference)).flatMap(this::imageId).orElse(reference);
+  }
+
   /** Returns whether the engine has {@code image}, or this installation can build it. */
   public boolean hasOrCanBuild(ContainerImage image) {
     return imageId(image.reference()).isPresent()

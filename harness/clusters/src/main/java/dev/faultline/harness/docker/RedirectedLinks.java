@@ -85,8 +85,8 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
         .system()
         .ability(ComposeProject.class)
         .ifPresent(project -> ports.addAll(project.groupOf(node).ports()));
-    Optional.ofNullable(
-            infrastructure.engine.client().inspectImageCmd(image.reference()).exec().getConfig())
+    String pinned = infrastructure.engine.pinned(image.reference(), infrastructure.imageIds);
+    Optional.ofNullable(infrastructure.engine.client().inspectImageCmd(pinned).exec().getConfig())
         .map(ContainerConfig::getExposedPorts)
         .stream()
         .flatMap(Arrays::stream)

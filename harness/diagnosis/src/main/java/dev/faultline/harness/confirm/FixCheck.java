@@ -149,7 +149,8 @@ public final class FixCheck {
     if (changed.isEmpty()
         && newBuild.changes().isEmpty()
         && oldProgram == null
-        && changedPrograms(recorded.withNewSystemCache(), nearby, originalRun).isEmpty()) {
+        && finding.scenario().restoredBuild().isEmpty()
+        && changedPrograms(recorded.withPresentBuild(), nearby, originalRun).isEmpty()) {
       throw new UserError(
           ShellCommand.portablePath(originalRun.path()),
           "the run's programs have not changed; name the new build with --program, --image, --system, --plugin or --arguments");

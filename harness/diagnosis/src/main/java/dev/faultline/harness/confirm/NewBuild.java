@@ -29,7 +29,7 @@ public record NewBuild(
   Candidate applyTo(Candidate failure, boolean lackedSystemFile) {
     Map<ScenarioKey<?>, String> changes = changes(failure.scenario(), lackedSystemFile);
     return new Candidate(
-        failure.options().withNewSystemCache().overlaidWith(GivenOptions.ofOptions(changes)),
+        failure.options().withPresentBuild().overlaidWith(GivenOptions.ofOptions(changes)),
         failure.plan());
   }
 

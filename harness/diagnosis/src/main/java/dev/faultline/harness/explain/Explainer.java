@@ -117,7 +117,7 @@ public final class Explainer {
       throws IOException, EnvironmentException {
     StoredFinding finding = stored;
     if (stored.isSimulated()) {
-      stored.changedPrograms().ifPresent(notes::add);
+      stored.buildNote().ifPresent(notes::add);
     }
     boolean isMinimized = stored.isMinimized();
     boolean isSlow =

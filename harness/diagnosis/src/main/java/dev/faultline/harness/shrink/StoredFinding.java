@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The finding of a stored run, with the configuration needed to run it again. */
+/** The finding of a stored run, with the configuration needed to run it again on its own build. */
 public record StoredFinding(RunReport report, Candidate candidate) {
   private static final String ORIGIN_FILE = "minimized-from.txt";
 
@@ -124,13 +124,27 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return candidate.isSimulated();
   }
 
-  /** Returns a sentence that names the programs that have changed since the run, if any have. */
-  public Optional<String> changedPrograms() throws IOException {
+  /** Returns the run with the project's present files and images, instead of its own build. */
+  public Candidate withPresentBuild() {
+    return new Candidate(candidate.options().withPresentBuild(), candidate.plan());
+  }
+
+  /** Returns whether the {@link #candidate} has the run's build, unchanged or restored. */
+  public boolean isBuildAvailable() throws IOException {
+    try (RunSetup setup = RunSetup.of(candidate.scenario().withPlan(candidate.plan()))) {
+      return new ReplayCheck(report.directory(), setup.request()).hasSamePrograms();
+    } catch (UserError _) {
+      return false; // The system file, a plugin or a secret is missing.
+    }
+  }
+
+  /** Returns the {@link ReplayCheck#buildNote} for the run. */
+  public Optional<String> buildNote() throws IOException {
     if (!Files.exists(report.directory().checksums())) {
       return Optional.empty();
     }
     try (RunSetup setup = candidate.prepare(Path.of(""))) {
-      return new ReplayCheck(report.directory(), setup.request()).changedPrograms();
+      return new ReplayCheck(report.directory(), setup.request()).buildNote();
     }
   }
 

@@ -4,7 +4,6 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.StoredOptions;
-import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.JsonFiles;
@@ -34,9 +33,10 @@ record UnminimizedRun(
 
   /** Stores in {@code minimized} how {@code original} differs from it. */
   static void write(Candidate original, RunDirectory minimized) throws IOException {
-    Map<ScenarioKey<?>, String> before = original.options().without(FaultSettings.PLAN).texts();
+    Map<ScenarioKey<?>, String> before =
+        original.options().withPresentBuild().without(FaultSettings.PLAN).texts();
     Map<ScenarioKey<?>, String> after =
-        StoredScenario.read(minimized, null).without(FaultSettings.PLAN).texts();
+        GivenOptions.read(minimized.scenarioYaml()).without(FaultSettings.PLAN).texts();
     Map<String, String> changed = new LinkedHashMap<>();
     before.forEach((key, text) -> {
       if (!text.equals(after.get(key))) {

@@ -125,11 +125,13 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /**
    * Returns the command that reproduces this run. The plan is inlined, because whoever receives the
-   * finding does not have the local files. Returns none if the run needs a system file or plugins.
+   * finding does not have the local files. Returns none if the run needs a system file, plugins or
+   * a stored build.
    */
   private List<String> reproductionCommand(Scenario scenario) {
     if (scenario.system() instanceof SystemChoice.UserFile
-        || !scenario.cluster().plugins().isEmpty()) {
+        || !scenario.cluster().plugins().isEmpty()
+        || scenario.restoredBuild().isPresent()) {
       return List.of();
     }
     GivenOptions systemDefaults = GivenOptions.NONE.withDefaultsOf(scenario.system());

@@ -230,7 +230,13 @@ final class LocalEnvironment implements RunEnvironment {
       ManagedCluster created =
           switch (request.scenario().cluster().kind()) {
             case PROCESS -> ProcessCluster.create(layout, ledger, random, events);
-            case DOCKER -> DockerCluster.create(layout, ledger, random, events);
+            case DOCKER ->
+                DockerCluster.create(
+                    layout,
+                    request.scenario().systemCache().images().preferred(),
+                    ledger,
+                    random,
+                    events);
             case SSH ->
                 SshCluster.create(
                     layout, sshSettings(request.scenario()), needs, ledger.id(), random, events);

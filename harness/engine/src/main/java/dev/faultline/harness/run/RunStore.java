@@ -6,6 +6,7 @@ import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.replay.HostInputs;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.BuildKeeper;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.ExitCode;
@@ -44,8 +45,8 @@ final class RunStore {
   }
 
   /**
-   * Writes the results, the reports and the build's checksums, and keeps or deletes the nodes'
-   * data.
+   * Writes the results, the reports and the build's checksums, stores the build of a failing run,
+   * and keeps or deletes the nodes' data.
    */
   RunReport store(RunRecord run, SimulatedData data, boolean isInterrupted) throws IOException {
     Verdict verdict = run.verdict();
@@ -80,7 +81,15 @@ final class RunStore {
                 new RunReport(metadata, directory, run.history(), run.results(), verdict, code));
     try {
       JsonFiles.write(directory.executionJson(), run.facts());
-      ProgramChecksums.of(request).write(directory);
+      ProgramChecksums programs = ProgramChecksums.of(request);
+      programs.write(directory);
+      Optional<String> unkept =
+          verdict instanceof Verdict.Invalid
+              ? new BuildKeeper(request, started).keep(directory, programs, run.hostFiles())
+              : Optional.empty();
+      if (unkept.isPresent()) {
+        report = report.withWarning(BuildKeeper.WARNING_SOURCE, unkept.get());
+      }
       if (request.simulator().isPresent()) {
         HostInputs.of(request, run.hostFiles()).write(directory);
       }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.scenario;
 
 import com.google.common.collect.Maps;
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
@@ -153,14 +154,18 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
    * @throws UserError if it is not a valid scenario, or only an earlier release can simulate it
    */
   public static GivenOptions read(Path file) throws IOException {
+    return read(file, Optional.empty());
+  }
+
+  static GivenOptions read(Path file, Optional<RestoredFiles> restored) throws IOException {
     GivenOptions given = parse(file);
     StoredScenario.requireCurrentSimulation(given, file);
-    return StoredScenario.relocate(given, file);
+    return StoredScenario.relocate(given, file, restored);
   }
 
   /** Like {@link #read}, for the scenario of a run that is not going to be repeated. */
   public static GivenOptions readForAnalysis(Path file) throws IOException {
-    return StoredScenario.relocate(parse(file), file);
+    return StoredScenario.relocate(parse(file), file, Optional.empty());
   }
 
   private static GivenOptions parse(Path file) throws IOException {
@@ -326,9 +331,18 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache sy
         : new GivenOptions(changed);
   }
 
-  /** Returns a copy for which the system's file is read, and its images are looked up, again. */
-  public GivenOptions withNewSystemCache() {
-    return new GivenOptions(options);
+  /**
+   * Returns a copy that names the project's present files instead of a restored build. The system's
+   * file is read, and its images are looked up, again.
+   */
+  public GivenOptions withPresentBuild() {
+    Map<ScenarioKey<?>, RawValue> present = new LinkedHashMap<>(options);
+    List<ScenarioKey<?>> restored =
+        options.keySet().stream()
+            .filter(key -> text(key).flatMap(RestoredFiles::namedIn).isPresent())
+            .toList();
+    StoredScenario.rewriteValuesOfKeys(present, restored, RestoredFiles::originalPaths);
+    return new GivenOptions(present);
   }
 
   public GivenOptions without(ScenarioKey<?> key) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.secrets.Credentials;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
@@ -8,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -49,16 +50,18 @@ public final class MovedFiles {
             .filter(project -> !isWorldWritable(project));
     presentProject.ifPresent(candidateProjectDirectories::add);
     candidateProjectDirectories.add(workingDirectory);
-    for (Path start : List.of(location, workingDirectory)) {
-      for (Path each = start.getParent(); each != null; each = each.getParent()) {
-        if (!isWorldWritable(each)) {
-          candidateProjectDirectories.add(each);
-        }
-      }
-    }
+    Stream.of(location, workingDirectory)
+        .flatMap(start -> ancestors(start).skip(1))
+        .filter(each -> !isWorldWritable(each))
+        .forEach(candidateProjectDirectories::add);
   }
 
-  private static boolean isWorldWritable(Path directory) {
+  /** Returns {@code path} and its parents, innermost first. */
+  public static Stream<Path> ancestors(Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent);
+  }
+
+  static boolean isWorldWritable(Path directory) {
     try {
       return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
     } catch (IOException | UnsupportedOperationException _) {
@@ -79,6 +82,19 @@ public final class MovedFiles {
         .flatMap(project -> findInProject(project, original))
         .or(() -> Optional.of(original).filter(Files::exists))
         .or(() -> findByChecksums(original));
+  }
+
+  /** Like {@link #find}, but prefers the file's copy in a {@code restored} build. */
+  public Optional<Path> find(Path recorded, Optional<RestoredFiles> restored) {
+    return restored.flatMap(files -> files.find(expectedPath(recorded))).or(() -> find(recorded));
+  }
+
+  /** Returns where a recorded file belongs now, whether or not it exists. */
+  Path expectedPath(Path recorded) {
+    Path old = originalProject.orElse(workingDirectory);
+    Path project = presentProject.orElse(Files.isDirectory(old) ? old : workingDirectory);
+    Path original = old.resolve(recorded).normalize();
+    return wasInProject(original) ? project.resolve(old.relativize(original)) : original;
   }
 
   private Optional<Path> findInProject(Path project, Path original) {

@@ -26,6 +26,11 @@ public final class PinnedImages {
     digestsByName.putAll(digests);
   }
 
+  /** Returns what {@link #prefer} was given. */
+  public synchronized Map<String, String> preferred() {
+    return new TreeMap<>(digestsByName);
+  }
+
   /** Returns the digests of the images that have been loaded, by name. */
   public synchronized Map<String, String> digests() {
     return new TreeMap<>(Maps.transformValues(loaded, UnpackedImage::digest));

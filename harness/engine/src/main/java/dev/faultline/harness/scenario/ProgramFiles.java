@@ -8,8 +8,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Finds the files of a program that its command line does not name. */
@@ -46,6 +49,21 @@ public final class ProgramFiles {
   /** Returns the source files in and below the directory of {@code program}, if it is a script. */
   public static List<Path> modulesOf(Path program) {
     return isSource(program) ? find(program.resolveSibling(""), ProgramFiles::isSource) : List.of();
+  }
+
+  /** Returns the modules of all scripts among {@code files}, and the siblings of Java sources. */
+  public static List<Path> modulesOfAll(Collection<Path> files) {
+    Set<Path> modules = new TreeSet<>();
+    for (Path file : files) {
+      if (file.toString().endsWith(".java")) {
+        entriesOf(file.resolveSibling("")).stream()
+            .filter(sibling -> sibling.toString().endsWith(".java"))
+            .forEach(modules::add);
+      } else if (!modules.contains(file)) { // Otherwise, its directory has been searched.
+        modules.addAll(modulesOf(file));
+      }
+    }
+    return List.copyOf(modules);
   }
 
   /** Returns the source of a bind mount or, for a directory, its code and configuration. */

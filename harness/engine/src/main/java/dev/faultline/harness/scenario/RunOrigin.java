@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.StoredResultsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param run the absolute path that the run's directory had
  * @param workingDirectory the absolute path of the directory in which Faultline was started
  * @param planFile the plan file that the scenario named when it was stored; null if it named none
+ * @param build null if the run's build was not stored
  */
 record RunOrigin(
     int version,
     String run,
     String workingDirectory,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String planFile) {
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String planFile,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Build build) {
   private static final int VERSION = 1;
+
+  /** The identifier of a build, and the directory of the {@link BuildStore} that received it. */
+  record Build(String id, String out) {}
 
   /** Records the present location of {@code run} in it. */
   static void write(RunDirectory run, Optional<PlanSource> plan) throws IOException {
@@ -32,7 +38,25 @@ record RunOrigin(
             VERSION,
             run.path().toRealPath().toString(),
             Path.of("").toAbsolutePath().toString(),
-            plan.filter(PlanSource.InFile.class::isInstance).map(PlanSource::text).orElse(null)));
+            plan.filter(PlanSource.InFile.class::isInstance).map(PlanSource::text).orElse(null),
+            null));
+  }
+
+  static void setBuild(RunDirectory run, String id, Path out) throws IOException {
+    RunOrigin old = JsonFiles.read(run.originJson(), RunOrigin.class, VERSION);
+    Build build = new Build(id, out.toRealPath().toString());
+    JsonFiles.write(
+        run.originJson(),
+        new RunOrigin(VERSION, old.run, old.workingDirectory, old.planFile, build));
+  }
+
+  /** Returns the identifier of the run's stored build; empty if it has none, or is damaged. */
+  static Optional<String> buildOf(RunDirectory run) {
+    try {
+      return read(run).map(RunOrigin::build).map(Build::id);
+    } catch (IOException | StoredResultsException _) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the origin of {@code run}; empty for a run of an earlier release. */
@@ -44,12 +68,21 @@ record RunOrigin(
 
   /**
    * Returns the working directory's new location, if it has moved together with the run to {@code
-   * location}.
+   * location}. A run with a stored build may be anywhere in its {@code --out} directory.
    */
   Optional<Path> projectOf(Path location) {
+    Optional<Path> project = projectOf(run, location);
+    return project.isPresent() || build == null
+        ? project
+        : MovedFiles.ancestors(location)
+            .flatMap(out -> projectOf(build.out, out).stream())
+            .findFirst();
+  }
+
+  private Optional<Path> projectOf(String original, Path location) {
     Path project = Path.of(workingDirectory);
-    return location.endsWith(project.relativize(Path.of(run)))
-        ? Optional.of(location.resolve(Path.of(run).relativize(project)).normalize())
+    return location.endsWith(project.relativize(Path.of(original)))
+        ? Optional.of(location.resolve(Path.of(original).relativize(project)).normalize())
         : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
@@ -482,7 +483,15 @@ public record Scenario(
         .toList();
   }
 
-  /** Returns this scenario as YAML that {@link GivenOptions#read} accepts. */
+  /** Returns the copy of a stored build that this scenario runs, if it does. */
+  public Optional<RestoredFiles> restoredBuild() {
+    return RestoredFiles.namedIn(texts().toString());
+  }
+
+  /**
+   * Returns this scenario as YAML that {@link GivenOptions#read} accepts. It names the project's
+   * files in place of a {@link #restoredBuild}.
+   */
   public String toYaml() {
     return joinWithPluginOptionLines(KEYS.stream().map(this::yamlLine));
   }
@@ -516,7 +525,8 @@ public record Scenario(
             .sorted(Comparator.comparing(entry -> entry.getKey().word()))
             .map(entry ->
                 entry.getKey() + ": " + ScenarioKey.quoted(entry.getValue().text()) + "\n");
-    return Stream.concat(lines, pluginLines).collect(Collectors.joining());
+    return RestoredFiles.originalPaths(
+        Stream.concat(lines, pluginLines).collect(Collectors.joining()));
   }
 
   <T> String yamlLine(ScenarioKey<T> key) {

@@ -2,14 +2,17 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,25 @@ public record ScenarioSource(Map<ScenarioKey<?>, String> overrides, @Nullable Pa
     } catch (NoSuchFileException _) {
       throw new UserError("--file", TextFile.notFoundMessage(file));
     }
+  }
+
+  /**
+   * Like {@link #load}, but the scenario of a run gets that run's build, unless the user names one.
+   */
+  public GivenOptions loadWithStoredBuild() throws IOException {
+    if (file == null
+        || !Files.exists(file)
+        || !StoredScenario.isOfRun(file)
+        || Stream.of(
+                ClusterSettings.PROGRAM,
+                ClusterSettings.SYSTEM,
+                ClusterSettings.IMAGE,
+                ClusterSettings.PLUGIN)
+            .anyMatch(overrides::containsKey)) {
+      return load();
+    }
+    return StoredScenario.read(new RunDirectory(file.resolveSibling("")), null)
+        .overlaidWith(GivenOptions.ofOptions(overrides));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.harness.scenario;
 
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.image.ArchiveReference;
@@ -13,9 +14,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +32,6 @@ public final class StoredScenario {
   /** The keys that may name a program, which is stored as the user wrote it. */
   private static final List<ScenarioKey<?>> PROGRAM_KEYS =
       List.of(ClusterSettings.PROGRAM, UpgradeSettings.UPGRADE_TO);
-
-  private static final Pattern PATH_IN_ARGUMENTS =
-      Pattern.compile("(?<![^\\s=:,])/[^\\s=:,*]*[^\\s=:,*/]");
 
   private StoredScenario() {}
 
@@ -64,7 +62,7 @@ public final class StoredScenario {
     RunOrigin.write(run, scenario.faults().plan());
   }
 
-  private static boolean isOfRun(Path file) {
+  static boolean isOfRun(Path file) {
     RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
     return run.scenarioYaml().equals(file.toAbsolutePath())
         && Files.exists(run.planJson())
@@ -87,8 +85,11 @@ public final class StoredScenario {
   /**
    * Returns the options of {@code file} that still exist, with present paths if it is a run's
    * scenario.
+   *
+   * @param restored the run's stored build, whose files take precedence
    */
-  static GivenOptions relocate(GivenOptions given, Path file) throws IOException {
+  static GivenOptions relocate(GivenOptions given, Path file, Optional<RestoredFiles> restored)
+      throws IOException {
     GivenOptions options =
         given.withoutAll(key -> EarlierOptions.isRemoved(key.word(), given.text(key).orElse("")));
     if (!isOfRun(file)) {
@@ -96,7 +97,8 @@ public final class StoredScenario {
     }
     RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
     MovedFiles files = new MovedFiles(run);
-    UnaryOperator<String> find = path -> files.find(Path.of(path)).map(Path::toString).orElse(path);
+    UnaryOperator<String> find =
+        path -> files.find(Path.of(path), restored).map(Path::toString).orElse(path);
     UnaryOperator<String> findInProject =
         path -> files.wasInProject(Path.of(path)) ? find.apply(path) : path;
     Map<ScenarioKey<?>, GivenOptions.RawValue> values = new LinkedHashMap<>(options.options());
@@ -119,7 +121,13 @@ public final class StoredScenario {
           values,
           PROGRAM_KEYS,
           text ->
-              text.contains("/") && !isInWorkingDirectory(Path.of(text)) ? find.apply(text) : text);
+              restored
+                  .flatMap(build -> build.find(files.expectedPath(Path.of(text))))
+                  .map(Path::toString)
+                  .orElseGet(() ->
+                      text.contains("/") && !isInWorkingDirectory(Path.of(text))
+                          ? find.apply(text)
+                          : text));
     }
     if (cluster == ClusterKind.SIMULATED) {
       UnaryOperator<Path> findArchive =
@@ -133,10 +141,12 @@ public final class StoredScenario {
           values,
           List.of(ClusterSettings.ARGUMENTS),
           text ->
-              PATH_IN_ARGUMENTS
+              RestoredFiles.PATH
                   .matcher(text)
                   .replaceAll(path -> Matcher.quoteReplacement(findInProject.apply(path.group()))));
     }
+    restored.ifPresent(
+        build -> rewriteValuesOfKeys(values, List.of(ClusterSettings.ARGUMENTS), build::redirect));
     return new GivenOptions(values);
   }
 
@@ -144,7 +154,7 @@ public final class StoredScenario {
     return !program.isAbsolute() && Files.exists(program);
   }
 
-  private static void rewriteValuesOfKeys(
+  static void rewriteValuesOfKeys(
       Map<ScenarioKey<?>, GivenOptions.RawValue> values,
       List<ScenarioKey<?>> keys,
       UnaryOperator<String> replacement) {
@@ -162,14 +172,18 @@ public final class StoredScenario {
   }
 
   /**
-   * Returns the options with which {@code run} is repeated. A simulation uses the images that the
-   * run recorded, if they are still cached.
+   * Returns the options with which {@code run} is repeated. If its files have changed, they name a
+   * temporary copy of its stored build; {@link GivenOptions#withPresentBuild} undoes that. They use
+   * the images that the run recorded, if the cache or the engine still has them.
    *
-   * @param system the value of {@code --system}, which replaces the run's; null if it was not given
+   * @param system the value of {@code --system}, which replaces the run's and selects the present
+   *     files; null if it was not given
    */
   public static GivenOptions read(RunDirectory run, @Nullable String system) throws IOException {
-    GivenOptions stored = GivenOptions.read(run.scenarioYaml());
-    GivenOptions options = system == null ? stored : stored.with(ClusterSettings.SYSTEM, system);
+    GivenOptions options =
+        system == null
+            ? GivenOptions.read(run.scenarioYaml(), StoredBuild.restore(run))
+            : GivenOptions.read(run.scenarioYaml()).with(ClusterSettings.SYSTEM, system);
     Map<String, String> digests = new LinkedHashMap<>();
     Checksums.read(run.checksums())
         .forEach((name, checksum) -> {
@@ -206,18 +220,18 @@ public final class StoredScenario {
    * use.
    */
   public static boolean hasSameSettings(Scenario stored, Scenario other) {
-    return settingsWithoutNamePlanAndFiles(stored).equals(settingsWithoutNamePlanAndFiles(other))
-        && stored.pluginOptions().equals(other.pluginOptions());
+    return settingsWithoutNamePlanAndFiles(stored).equals(settingsWithoutNamePlanAndFiles(other));
   }
 
-  private static Map<String, Object> settingsWithoutNamePlanAndFiles(Scenario scenario) {
-    Map<String, Object> settings = new LinkedHashMap<>(scenario.values());
+  private static Map<ScenarioKey<?>, String> settingsWithoutNamePlanAndFiles(Scenario scenario) {
+    Map<ScenarioKey<?>, String> settings = scenario.texts();
+    settings.replaceAll((_, text) -> RestoredFiles.originalPaths(text));
     Stream.of(
             FILE_KEYS,
             PROGRAM_KEYS,
             List.of(Scenario.NAME, ClusterSettings.IMAGE, FaultSettings.PLAN))
         .flatMap(List::stream)
-        .forEach(key -> settings.remove(key.word()));
+        .forEach(settings::remove);
     return settings;
   }
 }

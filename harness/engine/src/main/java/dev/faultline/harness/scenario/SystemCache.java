@@ -4,6 +4,7 @@ import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.results.text.SecretMask;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +34,18 @@ public final class SystemCache {
 
   private final SequencedMap<Settings, Instance> instances = new LinkedHashMap<>();
   private final PinnedImages images = new PinnedImages();
+  private final Instant created = Instant.now();
   private @Nullable SystemChoice resolvedSystem;
   private Optional<String> argumentsWhenResolved = Optional.empty();
 
   SystemCache() {}
 
-  /** Returns the images in which simulated nodes run. */
+  /** Returns a time before the system's file was read. */
+  public Instant created() {
+    return created;
+  }
+
+  /** Returns the images in which nodes run. */
   public PinnedImages images() {
     return images;
   }

@@ -43,7 +43,8 @@ class StoredScenarioTest {
             1,
             run.path().toString(),
             original.toString(),
-            RunOrigin.read(run).orElseThrow().planFile()));
+            RunOrigin.read(run).orElseThrow().planFile(),
+            null));
     Files.createFile(run.planJson());
     Files.createFile(run.historyNdjson());
     Files.writeString(

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.replay;
 
 import com.google.common.collect.Maps;
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Checksums;
@@ -42,7 +43,7 @@ public record HostInputs(
     for (Path file : files) {
       String checksum = file.toFile().length() > MAX_FILE_BYTES ? "" : Checksums.of(file);
       if (!checksum.isEmpty()) {
-        checksums.put(file.toString(), checksum);
+        checksums.put(RestoredFiles.originalPaths(file.toString()), checksum);
       }
     }
     SortedMap<String, String> platform = currentPlatform();
@@ -99,10 +100,10 @@ public record HostInputs(
   }
 
   /** Names the files that are different or missing now. */
-  List<String> fileChanges(MovedFiles moved) {
+  List<String> fileChanges(MovedFiles moved, Optional<RestoredFiles> restored) {
     List<String> changes = new ArrayList<>();
     files.forEach((file, checksum) -> {
-      Optional<Path> found = moved.find(Path.of(file));
+      Optional<Path> found = moved.find(Path.of(file), restored);
       if (found.isEmpty()) {
         changes.add(file + " (missing)");
       } else if (!Checksums.matches(found.get(), checksum)) {

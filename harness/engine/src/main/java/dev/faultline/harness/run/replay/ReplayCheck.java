@@ -7,9 +7,12 @@ import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Checksums;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.MovedFiles;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.StoredBuild;
 import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.ExitCode;
@@ -27,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports whether a run reproduces a stored one, and if it does not, which inputs have changed. */
@@ -37,11 +41,13 @@ public final class ReplayCheck {
   private static final int MAX_LISTED_FILES = 5;
 
   private final RunDirectory original;
+  private final RunRequest request;
   private final List<String> changedPrograms;
 
   /** Prepares to compare a run of {@code request} with the stored run {@code original}. */
   public ReplayCheck(RunDirectory original, RunRequest request) throws IOException {
     this.original = original;
+    this.request = request;
     ProgramChecksums recorded = ProgramChecksums.read(original);
     this.changedPrograms =
         recorded.byFile().isEmpty()
@@ -87,9 +93,12 @@ public final class ReplayCheck {
       if (!Files.readString(run.scenarioYaml()).contains(scenario.seed().toString())) {
         return false; // Much faster than parsing.
       }
+      GivenOptions options = GivenOptions.read(run.scenarioYaml());
       Scenario stored =
           Scenario.resolve(
-              StoredScenario.read(run, needsSameSystem ? null : scenario.cluster().system()));
+              needsSameSystem
+                  ? options
+                  : options.with(ClusterSettings.SYSTEM, scenario.cluster().system()));
       PlanJson json = new PlanJson();
       return stored.cluster().system().equals(scenario.cluster().system())
           && StoredScenario.hasSameSettings(stored, scenario)
@@ -101,8 +110,31 @@ public final class ReplayCheck {
     }
   }
 
-  /** Returns a sentence that names the programs that have changed; empty if none is known to. */
-  public Optional<String> changedPrograms() {
+  /** Returns a sentence if {@code request} runs a stored build instead of the present one. */
+  public static Optional<String> storedBuildNote(RunRequest request) {
+    return Scenario.reasonIf(
+        request.scenario().restoredBuild().isPresent()
+            || ProgramChecksums.usesEarlierImage(request),
+        "Using the run's stored build, because the present one differs.");
+  }
+
+  /** Returns whether the replay has all the programs that the run recorded. */
+  public boolean hasSamePrograms() {
+    return changedPrograms.isEmpty();
+  }
+
+  /** Returns the {@link #storedBuildNote}, and sentences about the programs that differ. */
+  public Optional<String> buildNote() throws IOException {
+    Optional<String> loss =
+        Scenario.reasonIf(
+            !hasSamePrograms() && StoredBuild.isLost(original),
+            "Its build is missing from " + RunDirectory.BUILDS + ", or damaged.");
+    return Stream.of(storedBuildNote(request), changedPrograms(), loss)
+        .flatMap(Optional::stream)
+        .reduce((first, second) -> first + " " + second);
+  }
+
+  private Optional<String> changedPrograms() {
     return changedPrograms.stream()
         .findFirst()
         .map(first ->
@@ -158,7 +190,7 @@ public final class ReplayCheck {
         file -> files.add(moved.find(Path.of(file)).map(ShellCommand::portablePath).orElse(file)));
     Optional<HostInputs> recorded = HostInputs.read(original);
     if (recorded.isPresent()) {
-      files.addAll(recorded.get().fileChanges(moved));
+      files.addAll(recorded.get().fileChanges(moved, request.scenario().restoredBuild()));
       replayHostInputs.ifPresent(inputs -> files.addAll(inputs.filesUnknownTo(recorded.get())));
     }
     List<String> changes = new ArrayList<>(files.stream().limit(MAX_LISTED_FILES).toList());

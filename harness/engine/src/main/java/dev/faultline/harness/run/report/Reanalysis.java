@@ -10,6 +10,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.events.ChaosSource;
+import dev.faultline.harness.run.setup.BuildKeeper;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.PlanSource;
@@ -100,7 +101,8 @@ public final class Reanalysis {
       report = facts.get().addWarnings(report);
     }
     for (RunResults.Check check : stored.reversed()) {
-      if (check.checker().equals(MaskedEvidence.WARNING_SOURCE)
+      if (List.of(MaskedEvidence.WARNING_SOURCE, BuildKeeper.WARNING_SOURCE)
+              .contains(check.checker())
           || (facts.isEmpty() && EARLIER_WARNINGS.contains(check.checker()))) {
         report = report.withWarning(check.checker(), check.summary());
       }

@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Loopback;
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.compose.ComposeProject;
@@ -15,6 +16,7 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.image.ImageReference;
 import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.PinnedImages;
 import dev.faultline.harness.scenario.ProgramFiles;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.ContainerImage;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -90,13 +93,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     }
     ClientProgram.of(request.system())
         .ifPresent(client -> files.addAll(filesOf(client, cluster.nodeNames())));
-    request.system().ability(ComposeProject.class).stream()
-        .flatMap(project -> project.services().values().stream())
-        .flatMap(service -> service.mounts().stream())
-        .filter(ServiceMount::isHostData)
-        .map(mount -> Path.of(mount.source()))
-        .distinct()
-        .forEach(source -> files.addAll(ProgramFiles.mountedFrom(source)));
+    mounts(request).forEach(source -> files.addAll(ProgramFiles.mountedFrom(source)));
     boolean isLocal =
         cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
     // Such a system is part of Faultline or of a plugin, which a run records anyway.
@@ -137,10 +134,26 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         checksums.put(file.toAbsolutePath().normalize().toString(), checksum);
       }
     }
+    checksums.putAll(ofImages(request, images, request.scenario().systemCache().images()));
+    return new ProgramChecksums(checksums);
+  }
+
+  /** Returns whether {@code request} uses a recorded image whose name now stands for another. */
+  public static boolean usesEarlierImage(RunRequest request) {
+    PinnedImages pinned = request.scenario().systemCache().images();
+    return !pinned.preferred().isEmpty()
+        && !ofImages(request, request.images(), pinned)
+            .equals(ofImages(request, request.images(), new PinnedImages()));
+  }
+
+  private static Map<String, String> ofImages(
+      RunRequest request, List<ContainerImage> images, PinnedImages pinned) {
+    Map<String, String> checksums = new TreeMap<>();
     try {
       for (ContainerImage image : images) {
-        Engine.connect()
-            .imageId(image.reference())
+        Engine engine = Engine.connect();
+        engine
+            .imageId(engine.pinned(image.reference(), pinned.preferred()))
             .ifPresent(
                 id -> checksums.put(IMAGE_PREFIX + image.reference(), id.replace("sha256:", "")));
       }
@@ -149,13 +162,23 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     }
     for (ImageReference image : request.simulatedImages()) {
       try {
-        String digest = ScenarioImages.of(request.scenario()).resolve(image).digest();
+        String digest = new ScenarioImages(pinned).resolve(image).digest();
         checksums.put(IMAGE_PREFIX + image.name(), digest.replace("sha256:", ""));
       } catch (EnvironmentException _) {
         // Like a missing program, it counts as changed, and starting the run reports it.
       }
     }
-    return new ProgramChecksums(checksums);
+    return checksums;
+  }
+
+  /** Returns the files and directories of the host that Compose services mount. */
+  static Stream<Path> mounts(RunRequest request) {
+    return request.system().ability(ComposeProject.class).stream()
+        .flatMap(project -> project.services().values().stream())
+        .flatMap(service -> service.mounts().stream())
+        .filter(ServiceMount::isHostData)
+        .map(mount -> Path.of(mount.source()))
+        .distinct();
   }
 
   /** Returns the files that the command of {@code client} names, also relative to its directory. */
@@ -248,7 +271,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
                   (entry.getKey().startsWith(IMAGE_PREFIX) ? "# " : "")
                       + entry.getValue()
                       + "  "
-                      + entry.getKey()
+                      + RestoredFiles.originalPaths(entry.getKey())
                       + "\n")
               .collect(Collectors.joining()));
     }

@@ -63,7 +63,7 @@ class ReplayCheckTest {
 
   private Optional<String> warning() throws IOException {
     try (RunSetup setup = setup()) {
-      return new ReplayCheck(stored, setup.request()).changedPrograms();
+      return new ReplayCheck(stored, setup.request()).buildNote();
     }
   }
 

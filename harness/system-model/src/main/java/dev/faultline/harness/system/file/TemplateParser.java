@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import dev.faultline.harness.RestoredFiles;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.nemeses.NearestName;
@@ -27,7 +28,17 @@ record TemplateParser(Map<String, String> constants, PeerRouting routing, boolea
       Pattern.compile("(?<![${])\\{([a-z][a-z0-9.-]*)(:[^{}]*)?}");
 
   Template parse(YamlNode.Text text) {
-    Template template = Template.of(text, constants);
+    // The file of a restored build still names its programs by their original absolute paths.
+    Template template =
+        Template.of(
+            RestoredFiles.namedIn(constants.getOrDefault(Template.HERE, ""))
+                .map(restored ->
+                    new YamlNode.Text(
+                        text.location(),
+                        restored.redirect(text.value()),
+                        restored.redirect(text.source())))
+                .orElse(text),
+            constants);
     for (String variable : template.variables()) {
       if (variable.contains(".client")) {
         continue; // The address of a role, whatever its name.
