@@ -43,15 +43,28 @@ jobs:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: faultline-results-
+      - id: started
+        run: touch "$RUNNER_TEMP/started"
       - uses: ./.faultline/.github/actions/faultline
         with:
           command: campaign chaos/nightly.yaml --shard ${{ matrix.shard }}/4 --label ${{ github.sha }}
           artifact: shard-${{ matrix.shard }}
           fail-on-verdict: false # The merge reports the verdict.
+      # The builds of new findings reach the merge through the cache, because artifacts are published.
+      - id: builds
+        if: ${{ always() && steps.started.outcome == 'success' }}
+        run: |
+          mkdir -p faultline-results/.faultline-builds
+          find faultline-results/.faultline-builds -type f ! -newer "$RUNNER_TEMP/started" -delete
+      - uses: actions/cache/save@v5
+        if: ${{ always() && steps.builds.outcome == 'success' }}
+        with:
+          path: faultline-results/.faultline-builds
+          key: faultline-builds-${{ github.run_id }}-${{ matrix.shard }}
 
   merge:
     needs: shard
-    if: ${{ !cancelled() }} # A missing shard makes the campaign UNKNOWN.
+    if: ${{ always() }} # A missing or stopped shard makes the campaign UNKNOWN.
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -67,12 +80,22 @@ jobs:
           pattern: shard-*
           path: shards
       # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
-      # adds one, so --keep-size leaves room for several.
-      - uses: actions/cache/restore@v5
+      # adds one, with up to 2 GB of failing builds, so --keep-size leaves room for the next.
+      - id: restore
+        uses: actions/cache/restore@v5
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: faultline-results-
+      # One step for each shard.
+      - uses: actions/cache/restore@v5
+        with: {path: faultline-results/.faultline-builds, key: "faultline-builds-${{ github.run_id }}-1"}
+      - uses: actions/cache/restore@v5
+        with: {path: faultline-results/.faultline-builds, key: "faultline-builds-${{ github.run_id }}-2"}
+      - uses: actions/cache/restore@v5
+        with: {path: faultline-results/.faultline-builds, key: "faultline-builds-${{ github.run_id }}-3"}
+      - uses: actions/cache/restore@v5
+        with: {path: faultline-results/.faultline-builds, key: "faultline-builds-${{ github.run_id }}-4"}
       - id: faultline
         uses: ./.faultline/.github/actions/faultline
         with:
@@ -83,10 +106,10 @@ jobs:
         with:
           report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
       - id: masked # The workflows of pull requests can read the cache.
-        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        if: ${{ always() && steps.restore.outcome == 'success' }}
         run: .faultline/docs/ci/remove-unmasked faultline-results
-      - uses: actions/cache/save@v5
-        if: ${{ !cancelled() && steps.masked.outcome == 'success' }}
+      - uses: actions/cache/save@v5 # Also after a failure or the time limit, so that no finding is lost.
+        if: ${{ always() && steps.masked.outcome == 'success' }}
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}

@@ -35,8 +35,9 @@ jobs:
           token: ${{ secrets.FAULTLINE_TOKEN || github.token }}
           path: .faultline
       # Earlier campaigns determine which findings are new. GitHub keeps 10 GB of caches per repository, and each night
-      # adds one, so --keep-size leaves room for several.
-      - uses: actions/cache/restore@v5
+      # adds one, with up to 2 GB of failing builds, so --keep-size leaves room for the next.
+      - id: restore
+        uses: actions/cache/restore@v5
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}
@@ -51,10 +52,10 @@ jobs:
         with:
           report_paths: ${{ steps.faultline.outputs.results }}/junit.xml
       - id: masked # The workflows of pull requests can read the cache.
-        if: ${{ !cancelled() && steps.faultline.outputs.results != '' }}
+        if: ${{ always() && steps.restore.outcome == 'success' }}
         run: .faultline/docs/ci/remove-unmasked faultline-results
-      - uses: actions/cache/save@v5
-        if: ${{ !cancelled() && steps.masked.outcome == 'success' }}
+      - uses: actions/cache/save@v5 # Also after a failure or the time limit, so that no finding is lost.
+        if: ${{ always() && steps.masked.outcome == 'success' }}
         with:
           path: faultline-results
           key: faultline-results-${{ github.run_id }}-${{ github.run_attempt }}

@@ -44,23 +44,29 @@ faultline-shard:
     - chaos/build.sh
     - mkdir -p faultline-results shards
     - code=0
+    # A job that reaches its own timeout uploads nothing, so stop before that, with time for the builds above.
     - >
-      /tmp/faultline/faultline campaign chaos/nightly.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+      timeout -k 2m 150m /tmp/faultline/faultline campaign chaos/nightly.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
       --label "$CI_COMMIT_SHORT_SHA" --against faultline-results --out faultline-shard || code=$?
     # Only what has passed this step is in the artifact's path.
     - /tmp/faultline/docs/ci/remove-unmasked faultline-shard
     - if [ -d faultline-shard ]; then mv faultline-shard "shards/$CI_NODE_INDEX"; fi
+    - if [ "$code" -gt 2 ]; then mkdir -p "shards/$CI_NODE_INDEX" && touch "shards/$CI_NODE_INDEX/failed"; fi
     - test "$code" -le 2 # Exit codes 1 and 2 are verdicts, which the merge reports.
   artifacts:
     when: always
-    paths: ["shards/*/2*"] # Without `latest`, a symbolic link.
+    access: none # They contain your builds, so only the merge gets them.
+    expire_in: 1 day
+    paths: [shards/]
+    exclude: ["shards/*/latest"] # A symbolic link.
 
 faultline-merge:
   extends: .faultline
   stage: merge
   timeout: 30m
+  when: always # A failed or stopped shard makes the campaign UNKNOWN, and its findings are kept.
   resource_group: faultline # Each merge reads the cache that the previous one saved.
-  cache: # Earlier campaigns determine which findings are new.
+  cache: # Earlier campaigns determine which findings are new. It also has the builds of the findings.
     key: faultline-results
     paths: [faultline-results/]
     when: always
@@ -68,6 +74,7 @@ faultline-merge:
     - code=0
     - /tmp/faultline/faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 2GB || code=$?
     - if [ "$code" -le 2 ]; then cp -R faultline-results/latest/. campaign; fi
+    - find shards -maxdepth 2 -name failed -exec sh -c 'mkdir -p campaign && cp -R "${1%/*}"/2* campaign' sh {} \;
     - exit "$code"
   artifacts:
     when: always

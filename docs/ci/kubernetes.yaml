@@ -5,14 +5,16 @@
 #     --from-literal=FAULTLINE_REPOSITORY=URL --from-literal=FAULTLINE_REF=SHA
 #   kubectl create -f kubernetes.yaml
 #
-# When the Job is complete, merge the shards on a machine that mounts the same volume. The merge reports the verdict and
-# writes faultline-results/latest/junit.xml for your CI server. This script also removes the merged shards:
+# When the Job has ended, also by a failure or its deadline, merge the shards on a machine that mounts the same volume.
+# The merge reports the verdict and writes faultline-results/latest/junit.xml for your CI server. This script also
+# removes the merged shards:
 #
 #   faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 20GB && code=0 || code=$?
 #   [ "$code" -gt 2 ] || rm -r shards
 #   exit "$code"
 #
-# The volume keeps files in which secrets cannot be masked. Run docs/ci/remove-unmasked before you publish a directory.
+# The volume keeps files in which secrets cannot be masked. Run docs/ci/remove-unmasked before you publish a directory,
+# and leave out .faultline-builds, which holds the builds of failing runs.
 apiVersion: batch/v1
 kind: Job
 metadata:

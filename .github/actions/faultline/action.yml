@@ -8,7 +8,7 @@ inputs:
       expanded; quotes and other shell syntax have no meaning. Do not pass --out.
     required: true
   out:
-    description: Directory for the results, passed as --out. Cache it to compare a campaign with earlier ones.
+    description: Directory for the results, passed as --out. Cache it to keep earlier campaigns and failing builds.
     default: faultline-results
   artifact:
     description: Name of the uploaded artifact. It must be unique within the workflow run.
@@ -78,9 +78,9 @@ runs:
         COMMAND: ${{ inputs.command }}
         OUT: ${{ inputs.out }}
         FAIL_ON_VERDICT: ${{ inputs.fail-on-verdict }}
-      run: PATH=$JAVA_HOME/bin:$PATH bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
+      run: PATH=$JAVA_HOME/bin:$PATH exec bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
     - uses: actions/upload-artifact@v6
-      if: ${{ !cancelled() && steps.run.outputs.upload != '' }}
+      if: ${{ always() && steps.run.outputs.upload != '' }}
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.run.outputs.upload }}

@@ -3,9 +3,14 @@
 set -euo pipefail
 
 earlier=$(printf '%s\n' "$OUT"/2*)
-code=0
+set -m # Otherwise a background command, and so the nodes, would ignore SIGINT.
 # shellcheck disable=SC2086 # COMMAND is split into words, and wildcards in it are expanded.
-"$1" $COMMAND --out "$OUT" || code=$?
+"$1" $COMMAND --out "$OUT" &
+command=$!
+set +m
+# At a time limit, the runner signals only this script. Let Faultline store what it has found.
+trap 'kill "$command" 2>/dev/null || true' INT TERM
+while code=0; wait "$command" || code=$?; kill -0 "$command" 2>/dev/null; do :; done
 echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 
 upload=$(mktemp -d "${RUNNER_TEMP:-/tmp}/faultline-artifact.XXXXXX")
@@ -16,7 +21,7 @@ if [ "$code" -le 2 ]; then
   [ "$name" = hunt ] || [ ! -d "$OUT/latest" ] || results=$OUT/latest
   results=$(cd "$results" && pwd -P)
   echo "results=$results" >>"$GITHUB_OUTPUT"
-  cp -R "$results/." "$upload"
+  tar -cf - -C "$results" --exclude=.faultline-builds . | tar -xf - -C "$upload" # Builds are not published.
   [ ! -f "$results/summary.md" ] || cat "$results/summary.md" >>"$GITHUB_STEP_SUMMARY"
 else
   # Without a verdict, publish the logs of this command, but not the cached results of earlier nights.

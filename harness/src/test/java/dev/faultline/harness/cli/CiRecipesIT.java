@@ -72,6 +72,35 @@ class CiRecipesIT {
   }
 
   @Test
+  void gitHubPublishesNoBuild() throws Exception {
+    buildTheStore("-DMAX_REQUESTS=20");
+
+    Path artifact =
+        action(worker, "hunt --system kv.yaml --seed 1 --runs 1 --recovery 1s", true, 1);
+
+    assertThat(worker.directory().resolve("out/.faultline-builds")).isNotEmptyDirectory();
+    assertThat(names(artifact)).contains("report.html").doesNotContain(".faultline-builds");
+  }
+
+  @Test
+  void gitHubUploadsAShardThatItsTimeLimitHasStopped() throws Exception {
+    shell(
+        worker,
+        0,
+        """
+        sed -i "s/seeds: .1, 2./seeds: 1000/" chaos/nightly.yaml
+        %s &
+        until grep -qs INVALID out/2*/runs/2*/run.json; do sleep 0.1; done
+        kill $!
+        wait $! || [ $? -gt 2 ]
+        mv "$(sed -n s/^upload=//p output)" ../merger/shards/shard-1
+        """
+            .formatted(actionStep("campaign chaos/nightly.yaml --shard 1/2", false).strip()));
+
+    action(merger, "campaign merge shards/*", true, 1);
+  }
+
+  @Test
   void aHuntWithoutFindingsPassesOnlyWithAllShards() throws Exception {
     buildTheStore("-DATOMIC");
     uploadShards(
@@ -117,7 +146,7 @@ class CiRecipesIT {
               + find(recipe, "(?s)sh \"{3}(.*?)\"{3}").replace("\\$", "$"));
     }
     assertThat(worker.directory().resolve("shard-failed")).doesNotExist();
-    transfer(find(recipe, "includes: '(.*)'"));
+    transfer(find(recipe, "includes: '(.*?)'"));
 
     shell(merger, 1, find(recipe, "script: '(.*)'"));
     shell(merger, 0, find(recipe, "sh '(cp .*)'"));
