@@ -26,8 +26,6 @@ import dev.faultline.harness.campaign.CampaignPlan;
 import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.hunt.Hunt;
-import dev.faultline.harness.series.FollowUps;
-import dev.faultline.harness.series.HuntNight;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.file.Systems;
@@ -92,7 +90,8 @@ class ArchitectureTest {
    */
   private static final String READERS =
       "LogsChecker|StatsChecker|FaultObservations|Liveness|FindingKinds|GivenOptions|StoredOptions"
-          + "|StoredScenario|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm";
+          + "|StoredScenario|RegressionFile|CampaignFile|CampaignCell|Reproducer|Identity|Harm"
+          + "|FindingIds";
 
   /**
    * {@code FormerNames} is exempt: it must never be stored, so it is passed on with the findings.
@@ -153,13 +152,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(
-              LockFile.class,
-              Hunt.class,
-              HuntNight.class,
-              FollowUps.class,
-              CampaignPlan.class,
-              Resumption.class,
-              Confirmation.class);
+              LockFile.class, Hunt.class, CampaignPlan.class, Resumption.class, Confirmation.class);
 
   /** Invalid options must be reported before anything contacts Docker, a host or a process. */
   @ArchTest

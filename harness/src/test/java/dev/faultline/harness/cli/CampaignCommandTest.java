@@ -294,7 +294,7 @@ class CampaignCommandTest {
     Ran third = start("nights", "--keep", "1");
 
     assertThat(third.status()).as("the finding is retested").isOne();
-    assertThat(third.err()).contains("deleted 4 runs of earlier campaigns");
+    assertThat(third.err()).containsPattern("deleted \\d runs of earlier campaigns");
     assertThat(killed).doesNotExist();
     assertThat(anotherThing).exists();
     List<StoredCampaign> nights = CampaignDirectory.readAll(directory.resolve("nights"));

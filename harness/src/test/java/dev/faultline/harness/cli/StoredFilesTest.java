@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.StoredData;
 import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
-import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignSeries;
+import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.SeriesFinding;
@@ -88,8 +88,11 @@ class StoredFilesTest {
   private static void assertAllAccepted(StoredCampaign stored, List<StoredCampaign> earlier)
       throws IOException {
     List<SeriesFinding> findings =
-        new CampaignComparison(stored, earlier, CampaignSeries.ledger(earlier, stored.campaign()))
-            .assessment()
+        new Assessment(
+                CampaignSeries.ledger(earlier, stored.campaign()),
+                CampaignSeries.night(stored.campaign()),
+                CampaignSeries.observations(stored),
+                stored.campaign().accepted())
             .findings();
     assertThat(findings)
         .filteredOn(each -> !each.reason().endsWith("may be hiding it"))

@@ -232,7 +232,7 @@ public record Campaign(
   /** Returns the identifiers of the open findings, which an accepted one may seem to cover. */
   private Set<String> unacceptedIds() {
     return findings.stream()
-        .filter(each -> each.status().isOpen() && !accepted.containsKey(each.id()))
+        .filter(each -> each.status().isOpen())
         .map(SeriesFinding.Summary::id)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -264,26 +264,46 @@ public record Campaign(
   /**
    * Describes each configuration whose runs passed or were accepted, but together tested too
    * little.
+   *
+   * @param areCutShort selects those that accepted findings have cut short, although other
+   *     configurations have tested their workload. They do not keep the campaign from passing.
    */
-  List<String> evidenceGaps() {
-    Map<String, SeriesEvidence> tested = new LinkedHashMap<>();
-    for (CampaignCell cell : cells) {
-      RunOutcome outcome = cell.outcome();
-      // A configuration with an injected bug is meant to show that bug.
-      if (cell.deviation() == null
-          && !cell.hunts()
-          && outcome != null
-          && outcome.evidence() != null
-          && (outcome.passed() || accepts(cell))) {
-        tested.merge(cell.configuration(), evidenceOf(List.of(cell)), SeriesEvidence::merge);
-      }
+  List<String> evidenceGaps(boolean areCutShort) {
+    // A configuration with an injected bug is meant to show that bug.
+    List<CampaignCell> counted =
+        cells.stream()
+            .filter(cell ->
+                cell.deviation() == null
+                    && !cell.hunts()
+                    && cell.outcome() != null
+                    && cell.outcome().evidence() != null
+                    && (cell.outcome().passed() || accepts(cell)))
+            .toList();
+    List<String> gaps = new ArrayList<>();
+    for (List<CampaignCell> runs :
+        counted.stream()
+            .collect(
+                Collectors.groupingBy(
+                    CampaignCell::configuration, LinkedHashMap::new, Collectors.toList()))
+            .values()) {
+      CampaignCell first = runs.getFirst();
+      // A conclusive run has had every fault of its configuration.
+      evidenceOf(runs)
+          .describeGap(List.of())
+          .filter(_ ->
+              areCutShort == (runs.stream().allMatch(this::accepts) && isTested(first, counted)))
+          .ifPresent(gap -> gaps.add("in configuration " + first.configuration() + ", " + gap));
     }
-    // A conclusive run has had every fault of its configuration.
-    return tested.entrySet().stream()
-        .flatMap(entry ->
-            entry.getValue().describeGap(List.of()).stream()
-                .map(gap -> "in configuration " + entry.getKey() + ", " + gap))
-        .toList();
+    return gaps;
+  }
+
+  private static boolean isTested(CampaignCell cell, List<CampaignCell> all) {
+    List<CampaignCell> similar =
+        all.stream()
+            .filter(each ->
+                each.system().equals(cell.system()) && each.workload().equals(cell.workload()))
+            .toList();
+    return evidenceOf(similar).describeGap(List.of()).isEmpty();
   }
 
   /**
@@ -319,7 +339,7 @@ public record Campaign(
     if (cells.isEmpty() || !untestedConfigurations().isEmpty()) {
       return Optional.of("not every configuration has run");
     }
-    return evidenceGaps().stream().findFirst();
+    return evidenceGaps(/* areCutShort= */ false).stream().findFirst();
   }
 
   /** Reports whether this campaign was merged from shards that tested different builds. */

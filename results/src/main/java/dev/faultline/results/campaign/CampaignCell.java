@@ -85,14 +85,12 @@ public record CampaignCell(
     if (outcome != null && outcome.context() != null) {
       return outcome.context();
     }
-    return new RunContext(
+    return RunContext.of(
         Identity.withoutVersion(describeSystem()),
         faults.stream()
             .map(fault ->
                 Conditions.ofFault(fault.replaceFirst(":.*", ""), fault.replaceFirst(".*:", "")))
-            .reduce(Conditions.NONE, Conditions::plus),
-        List.of(),
-        List.of());
+            .reduce(Conditions.NONE, Conditions::plus));
   }
 
   public String describeFaults() {

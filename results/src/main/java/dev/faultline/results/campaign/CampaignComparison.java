@@ -6,8 +6,6 @@ import static java.util.stream.Collectors.toList;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.ConfigurationTrend.CampaignTotals;
 import dev.faultline.results.series.Assessment;
-import dev.faultline.results.series.Ledger;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,19 +20,11 @@ public final class CampaignComparison {
   private final List<ConfigurationTrend> configurationTrends;
   private final Assessment assessment;
 
-  /**
-   * Compares the campaign {@code current} with the {@code earlier} ones, which are ordered oldest
-   * first, and with their {@code ledger}.
-   */
-  public CampaignComparison(StoredCampaign current, List<StoredCampaign> earlier, Ledger ledger)
-      throws IOException {
+  /** Compares the campaign {@code current} with the {@code earlier} ones, the oldest first. */
+  public CampaignComparison(
+      StoredCampaign current, List<StoredCampaign> earlier, Assessment assessment) {
     Campaign campaign = current.campaign();
-    this.assessment =
-        new Assessment(
-            ledger,
-            CampaignSeries.night(campaign),
-            CampaignSeries.observations(current),
-            campaign.accepted());
+    this.assessment = assessment;
     this.current =
         new StoredCampaign(current.directory(), campaign.withFindings(assessment.summaries()));
     this.campaigns = Stream.concat(earlier.stream(), Stream.of(this.current)).toList();

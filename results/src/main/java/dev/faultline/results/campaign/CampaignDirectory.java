@@ -5,15 +5,17 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The directory of one campaign, {@code <base>/<time>-<name>/}. It contains {@code campaign.json},
@@ -93,29 +95,53 @@ public record CampaignDirectory(Path path) {
 
   /** Returns the campaigns in {@code base}, oldest first. Fails if one cannot be read. */
   public static List<StoredCampaign> readAll(Path base) throws IOException {
-    return readAll(
+    return readLatest(
         base,
+        _ -> true,
+        Integer.MAX_VALUE,
         damaged -> {
           throw damaged;
         });
   }
 
-  /** Returns the readable campaigns in {@code base}, and reports the others to {@code damaged}. */
-  public static List<StoredCampaign> readAll(Path base, Consumer<StoredResultsException> damaged)
+  /**
+   * Returns the campaigns in {@code base} that {@code campaign} can be compared with, oldest first.
+   * They have the same name, started earlier, and are either unsharded or the same shard.
+   *
+   * @param limit only this many of the latest are read
+   * @param damaged receives those that cannot be read
+   */
+  public static List<StoredCampaign> earlierCampaigns(
+      Campaign campaign, Path base, int limit, Consumer<StoredResultsException> damaged)
+      throws IOException {
+    return readLatest(
+        base,
+        other ->
+            other.name().equals(campaign.name())
+                && other.started().isBefore(campaign.started())
+                && (other.shard().unsharded() || other.shard().equals(campaign.shard())),
+        limit,
+        damaged);
+  }
+
+  /** The name of a campaign's directory begins with its time. */
+  private static List<StoredCampaign> readLatest(
+      Path base, Predicate<Campaign> isWanted, int limit, Consumer<StoredResultsException> damaged)
       throws IOException {
     List<StoredCampaign> campaigns = new ArrayList<>();
-    if (Files.isDirectory(base)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(base)) {
-        for (Path entry : entries) {
-          // An archive may have replaced the link with a copy of its target.
-          if (!entry.endsWith(RunDirectory.LATEST)
-              && Files.isRegularFile(entry.resolve(JSON_FILE_NAME))) {
-            try {
-              campaigns.add(read(entry));
-            } catch (StoredResultsException e) {
-              damaged.accept(e);
-            }
-          }
+    String[] names = Objects.requireNonNullElse(base.toFile().list(), new String[0]);
+    for (Path entry :
+        Stream.of(names).map(base::resolve).sorted(Comparator.reverseOrder()).toList()) {
+      // An archive may have replaced the link with a copy of its target.
+      if (campaigns.size() < limit
+          && !entry.endsWith(RunDirectory.LATEST)
+          && Files.isRegularFile(entry.resolve(JSON_FILE_NAME))) {
+        try {
+          Optional.of(read(entry))
+              .filter(it -> isWanted.test(it.campaign))
+              .ifPresent(campaigns::add);
+        } catch (StoredResultsException e) {
+          damaged.accept(e);
         }
       }
     }
@@ -123,30 +149,6 @@ public record CampaignDirectory(Path path) {
         Comparator.<StoredCampaign, Instant>comparing(stored -> stored.campaign().started())
             .thenComparing(stored -> stored.directory().path()));
     return campaigns;
-  }
-
-  /**
-   * Returns the campaigns in {@code base} that {@code campaign} can be compared with, oldest first.
-   * They have the same name, started earlier, and are either unsharded or the same shard. Damaged
-   * ones are left out.
-   */
-  public static List<StoredCampaign> earlierCampaigns(Campaign campaign, Path base)
-      throws IOException {
-    return earlierCampaigns(campaign, readAll(base, _ -> {}));
-  }
-
-  /**
-   * Returns the campaigns in {@code all} that {@code campaign} can be compared with, preserving
-   * their order.
-   */
-  public static List<StoredCampaign> earlierCampaigns(Campaign campaign, List<StoredCampaign> all) {
-    return all.stream()
-        .filter(stored -> stored.campaign().name().equals(campaign.name()))
-        .filter(stored -> stored.campaign().started().isBefore(campaign.started()))
-        .filter(stored ->
-            stored.campaign().shard().unsharded()
-                || stored.campaign().shard().equals(campaign.shard()))
-        .toList();
   }
 
   public Path json() {

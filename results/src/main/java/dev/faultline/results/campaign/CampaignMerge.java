@@ -4,7 +4,6 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.migration.FormerNames;
-import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Observations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,14 +79,8 @@ public record CampaignMerge(List<StoredCampaign> parts) {
           part.campaign().cells().stream().flatMap(cell -> cell.attempts().stream()).toList()) {
         copyRunDirectory(part.directory().path(), outcome.directory(), directory.path());
       }
-      Observations observed = CampaignSeries.observations(part);
-      for (Failure failure : observed.failures()) {
-        if (failure.directoryIn(directory.path()).isEmpty()) {
-          copyRunDirectory(
-              part.directory().path(), failure.example().directory(), directory.path());
-        }
-      }
-      all.add(observed);
+      all.addShard(
+          CampaignSeries.observations(part), part.directory().path(), directory.path(), run -> run);
     }
     all.write(directory.path());
     campaign.write(directory.json());

@@ -5,6 +5,7 @@ import dev.faultline.results.JunitXml;
 import dev.faultline.results.PropertyText;
 import dev.faultline.results.TestCase;
 import dev.faultline.results.TestCase.Result;
+import dev.faultline.results.series.SeriesFinding.Status;
 import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
@@ -35,12 +36,11 @@ public final class CampaignReports {
               campaign.started(),
               CampaignText.reason(skipped)));
     }
-    if (cases.stream().noneMatch(each -> each.result() == Result.FAILED)) {
-      // A finding can be worse although each of its runs is accepted.
-      report.testCases().stream()
-          .filter(each -> each.result() == Result.FAILED)
-          .forEach(cases::add);
-    }
+    // A finding can be worse although each of its runs is accepted, or open although it had none.
+    boolean hasFailedRun = cases.stream().anyMatch(each -> each.result() == Result.FAILED);
+    cases.addAll(
+        report.testCases(
+            status -> status == Status.NOT_SEEN || (status.isOpen() && !hasFailedRun)));
     campaign.describeGap().ifPresent(gap -> cases.add(gapCase(campaign, gap)));
     Files.writeString(
         directory.junitXml(), JunitXml.render(campaign.name(), cases), StandardCharsets.UTF_8);
@@ -61,6 +61,9 @@ public final class CampaignReports {
     notes.add(Map.entry("skipped", CampaignText.describeUnstartedRuns(campaign)));
     CampaignText.describeSkipped(campaign.skipped())
         .forEach(group -> notes.add(Map.entry("skipped", group)));
+    campaign
+        .evidenceGaps(/* areCutShort= */ true)
+        .forEach(gap -> notes.add(Map.entry("cut short", gap)));
     notes.add(Map.entry("not shown", PropertyText.describeRare(campaign.properties())));
     notes.add(Map.entry("unchecked", PropertyText.describeUnchecked(campaign.properties())));
     notes.add(Map.entry("replaced", CampaignText.describeReplacedRuns(campaign)));

@@ -13,6 +13,7 @@ import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.RunContext;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,39 +41,34 @@ public final class CampaignSeries {
 
   /** Returns the stored observations of a campaign, with the runs that have finished since. */
   public static Observations observations(StoredCampaign stored) throws IOException {
-    return observations(stored, Map.of(), Map.of());
+    return addRuns(Observations.read(stored.directory().path()), stored);
   }
 
-  private static Observations observations(
+  /** Adds the finished runs of a campaign that {@code all} lacks, and returns that. */
+  public static Observations addRuns(Observations all, StoredCampaign stored) throws IOException {
+    return addRuns(all, stored, Map.of(), Map.of());
+  }
+
+  private static Observations addRuns(
+      Observations all,
       StoredCampaign stored,
       Map<String, String> systemsByFile,
       Map<FindingKind, FindingKind> renamed)
       throws IOException {
-    Observations all = Observations.read(stored.directory().path());
     for (CampaignCell cell : stored.campaign().cells()) {
       RunOutcome outcome = cell.outcome();
       if (outcome == null || !all.addSource(cell.name())) {
         continue;
       }
       if (cell.hunts() && outcome.directory() != null) {
-        Observations hunt =
-            Observations.read(stored.directory().path().resolve(outcome.directory()));
-        hunt.failures().stream()
-            .filter(each -> each.example().directory() != null)
-            .forEach(each ->
-                hunt.replace(
-                    each, each.storedIn(outcome.directory() + "/" + each.example().directory())));
-        all.add(hunt);
+        Path hunt = stored.directory().path().resolve(outcome.directory());
+        all.add(Observations.read(hunt), run -> outcome.directory() + "/" + run);
         continue;
       }
       RunContext context = cell.context();
       if (outcome.context() == null) {
-        context =
-            new RunContext(
-                systemsByFile.getOrDefault(cell.describeSystem(), context.system()),
-                context.conditions(),
-                context.trigger(),
-                context.fileSystems());
+        String system = systemsByFile.getOrDefault(cell.describeSystem(), context.system());
+        context = RunContext.of(system, context.conditions());
       }
       String key = configurationKey(cell, context.system());
       all.addRun(key, outcome.conclusive() ? key : "");
@@ -122,7 +118,8 @@ public final class CampaignSeries {
             new Assessment(
                     ledger,
                     night(each.campaign()),
-                    observations(each, systemsByFile, renamed),
+                    addRuns(
+                        Observations.read(each.directory().path()), each, systemsByFile, renamed),
                     each.campaign().accepted())
                 .ledger();
       } catch (StoredResultsException _) {

@@ -24,6 +24,11 @@ import java.util.stream.Stream;
  * <p>Findings of custom checkers that define no kinds are still named in this way.
  */
 public final class EarlierKinds {
+  /** The workloads whose names the identifiers of lost, repeated and wrong data can contain. */
+  public static final List<String> WORKLOADS =
+      List.of(
+          "register write-once append wr long-fork set ordered-list counter queue bank unique-ids log"
+              .split(" "));
 
   /**
    * Matches a message about a node's crash, invariant violation or internal error, and captures the

@@ -5,7 +5,6 @@ import dev.faultline.results.series.SeriesFinding.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +25,11 @@ public final class Assessment {
   final Ledger earlier;
   final Night night;
   final Observations observations;
-  final HiddenFindings hidden;
-  private final Map<Signature, Signature> hiddenBy;
   private final Map<String, String> accepted;
   private final Map<Signature, List<Failure>> groups;
 
   /** The accepted findings that explain a failure of this night. */
   private final List<Signature> acceptedFindings;
-
-  /** For a finding that may or may not be present, the one that explains all of its failures. */
-  private final Map<Signature, Signature> maskedBy = new HashMap<>();
 
   private final List<Entry> entries = new ArrayList<>();
   private final List<SeriesFinding> findings = new ArrayList<>();
@@ -54,23 +48,22 @@ public final class Assessment {
             .flatMap(each -> each.acceptedAs(accepted.keySet()).stream())
             .distinct()
             .toList();
-    this.hidden = new HiddenFindings(earlier, night, observations);
-    this.hiddenBy = hidden.shown();
     Set<Signature> known = new LinkedHashSet<>(acceptedFindings);
     earlier.unfixed().map(Entry::signature).forEach(known::add);
-    earlier.unfixed().filter(hidden::isRuledOut).map(Entry::signature).forEach(known::remove);
-    known.addAll(hiddenBy.keySet());
+    earlier
+        .unfixed()
+        .filter(each -> observations.retestsOf(each).showFix() || isMasked(each))
+        .forEach(each -> known.remove(each.signature()));
     this.groups = Grouping.of(observations.failures, List.copyOf(known));
-    earlier.unfixed().forEach(this::mergeIfMasked);
     groups.forEach((signature, failures) ->
         addPresent(
             signature,
             failures.stream()
                 .sorted(
                     Comparator.comparing(Failure::needsPosix)
-                        .thenComparing(each -> !hidden.isProof(each))
                         .thenComparing(each -> !each.signature().hasSameHarm(signature))
-                        .thenComparingInt(each -> each.signature().needs().kinds().names().size())
+                        .thenComparingInt(each -> each.kinds().names().size())
+                        .thenComparing(each -> each.basis() == null)
                         .thenComparingInt(each -> each.original().names().size()))
                 .toList()));
     earlier.entries().stream()
@@ -96,7 +89,7 @@ public final class Assessment {
     return findings.stream().map(SeriesFinding::summary).toList();
   }
 
-  /** Returns the failures with which a finding is retested. They may be from an earlier night. */
+  /** Returns the latest failures of a finding. They may be from an earlier night. */
   public List<Failure> samplesOf(SeriesFinding finding) {
     return ledger().entry(finding.signature()).map(Entry::samples).orElse(List.of());
   }
@@ -123,14 +116,17 @@ public final class Assessment {
     for (Entry entry : entries) {
       unused.remove(entry.signature().id());
       IntStream.range(0, entry.baseline().raises())
-          .forEach(raises ->
-              unused.remove(new Baseline(Map.of(), 0, raises).raiseId(entry.signature())));
+          .forEach(raises -> unused.remove(Baseline.raised(raises).raiseId(entry.signature())));
     }
     Stream.concat(
             observations.failures.stream(),
             entries.stream().flatMap(each -> each.samples().stream()))
         .flatMap(each -> each.symptoms().stream())
-        .forEach(each -> each.names().forEach(unused::remove));
+        .distinct()
+        .forEach(each -> {
+          each.names().forEach(unused::remove);
+          each.acceptedAs(accepted.keySet()).ifPresent(unused::remove);
+        });
     return List.copyOf(unused);
   }
 
@@ -138,36 +134,36 @@ public final class Assessment {
    * Returns whether another finding than {@code finding} can have caused the run of {@code
    * failure}.
    */
-  public boolean isAmbiguous(Failure failure, Signature finding) {
+  private boolean isAmbiguous(Failure failure, Signature finding) {
     return groups.keySet().stream()
         .anyMatch(
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
+  /** Returns a finding that can have caused every failure of {@code finding}. */
+  private Optional<Signature> hiding(Signature finding) {
+    return Stream.concat(
+            earlier.unfixed().map(Entry::signature),
+            observations.failures.stream().map(each -> each.signature().with(each.kinds())))
+        .filter(other -> other.hides(finding))
+        .findFirst();
+  }
+
   /**
    * Failures do not show that a new build still has a bug, if one that needs fewer faults explains
-   * them. {@link HiddenFindings} decides for those that must fail the night on their own.
+   * them. Only an experiment does. Once that has told the two apart, the bug stays present until
+   * another refutes it.
    */
-  private void mergeIfMasked(Entry entry) {
+  private boolean isMasked(Entry entry) {
     Signature finding = entry.signature();
-    List<Failure> failures = groups.get(finding);
-    if (failures == null
-        || hiddenBy.containsKey(finding)
-        || (entry.needsOwnId() && !accepted.containsKey(finding.id()))
-        || entry.fix().badBuilds().contains(night.build())) {
-      return;
-    }
-    groups.keySet().stream()
-        .filter(other -> other.hasSameHarm(finding) && other.needs().isWeakerThan(finding.needs()))
-        .findFirst()
-        .ifPresent(weaker -> {
-          maskedBy.put(finding, weaker);
-          groups.remove(finding);
-          groups.merge(
-              weaker,
-              failures,
-              (own, added) -> Stream.concat(own.stream(), added.stream()).distinct().toList());
-        });
+    boolean isUnrefuted =
+        entry.lastBad().equals(earlier.nights().getLast())
+            && !observations.refuted.contains(finding.id());
+    boolean hasWeakerFailure =
+        observations.failures.stream().anyMatch(each -> each.signature().hides(finding));
+    return hiding(finding).isPresent()
+        && !entry.fix().badBuilds().contains(night.build())
+        && !(isUnrefuted && (entry.needsOwnId() || !hasWeakerFailure));
   }
 
   private void addPresent(Signature signature, List<Failure> failures) {
@@ -180,19 +176,22 @@ public final class Assessment {
         entry
             .baseline()
             .increase(rates(signature, /* countsAmbiguous= */ false))
+            .or(() -> Optional.ofNullable(observations.worse.get(signature.id())))
             .filter(_ -> !entry.firstBad().build().equals(night.build()));
     String raiseId = entry.baseline().raiseId(signature);
     Baseline baseline = entry.baseline();
+    boolean isRebased =
+        accepted.containsKey(raiseId) || (increase.isPresent() && acceptance.isEmpty());
     if (accepted.containsKey(raiseId)) {
-      baseline = baseline.raisedTo(rates);
+      baseline = Baseline.raised(baseline.raises() + 1).plus(rates, failures);
       increase = Optional.empty();
     } else if (increase.isPresent() && acceptance.isEmpty()) {
-      baseline =
-          new Baseline(rates, 1, baseline.raises()); // Whoever accepts it has seen this rate.
+      // Whoever accepts it has seen this rate.
+      baseline = Baseline.raised(baseline.raises()).plus(rates, failures);
     } else if (increase.isEmpty() && (known.isEmpty() || !hasOpenSibling(signature))) {
-      baseline = baseline.plus(rates);
+      baseline = baseline.plus(rates, failures);
     }
-    Entry updated = withFailures(entry, baseline, failures);
+    Entry updated = withFailures(entry, baseline, isRebased, failures);
     entries.add(updated);
 
     Optional<Signature> stronger =
@@ -208,7 +207,8 @@ public final class Assessment {
           increase.get(),
           failures);
     } else if (acceptance.isPresent()) {
-      report(Status.ACCEPTED, updated, signature.id(), "accepted: " + acceptance.get(), failures);
+      String reason = "accepted: " + accepted.get(acceptance.get());
+      report(Status.ACCEPTED, updated, acceptance.get(), reason, failures);
     } else if (known.isEmpty() && stronger.isPresent() && !hadHarmWithThisBuild(signature)) {
       report(
           Status.WORSE,
@@ -223,7 +223,7 @@ public final class Assessment {
           known.isPresent() ? Status.KNOWN : Status.NEW,
           updated,
           signature.id(),
-          Optional.ofNullable(hiddenBy.get(signature))
+          hiding(signature)
                   .map(other ->
                       "needs %s, unlike %s; "
                           .formatted(signature.needs().minus(other.needs()).describe(), other.id()))
@@ -234,21 +234,18 @@ public final class Assessment {
     }
   }
 
-  private Entry withFailures(Entry entry, Baseline baseline, List<Failure> failures) {
+  /** If it {@code isRebased}, later nights are compared with this one. */
+  private Entry withFailures(
+      Entry entry, Baseline baseline, boolean isRebased, List<Failure> failures) {
     Signature signature = entry.signature();
+    boolean canKeep =
+        !signature.harm().comparesAnswers()
+            && failures.stream().anyMatch(each -> !each.reproducer().configuration().isEmpty());
     List<Failure> samples =
-        failures.stream()
-            .filter(each ->
-                each.runs() > 0
-                    && each.reproducer().canBeVaried()
-                    && each.signature().hasSameHarm(signature))
-            .limit(MAX_SAMPLES)
-            .toList();
-    boolean keepsSamples =
-        samples.isEmpty()
-            || (entry.fix().hasUsefulSamples()
-                && entry.samples().stream().allMatch(this::wasTested));
-    FixEvidence fix = keepsSamples ? entry.fix() : entry.fix().forOtherSamples();
+        failures.stream().filter(each -> each.runs() > 0).limit(MAX_SAMPLES).toList();
+    boolean keepsThisBuild = canKeep && (isRebased || entry.keptBuild() == null);
+    FixProgress progress =
+        keepsThisBuild ? FixProgress.NONE : observations.retestsOf(entry).progress();
     return new Entry(
         signature,
         entry.lastGood(),
@@ -258,11 +255,13 @@ public final class Assessment {
             entry.rates(),
             new Rate(failures.stream().mapToLong(Failure::runs).sum(), observations.runs)),
         baseline,
-        fix.after(night.build(), true, observations.retestsOf(signature)),
+        entry.fix().seenIn(night.build(), progress),
         entry.needsOwnId(),
-        entry.tried(),
-        hidden.extraFaults(signature),
-        keepsSamples ? entry.samples() : samples);
+        entry.isReplayed()
+            || failures.stream()
+                .anyMatch(each -> each.basis() != null && each.basis() != Failure.Basis.COMPARED),
+        keepsThisBuild ? night.build() : entry.keptBuild(),
+        samples.isEmpty() ? entry.samples() : samples);
   }
 
   private boolean wasTested(Failure sample) {
@@ -280,6 +279,10 @@ public final class Assessment {
                     each.runs() > 0
                         && each.acceptedBySymptoms(accepted.keySet()).isPresent()
                         && siblings.stream().noneMatch(other -> hasShown(other, each)));
+    // Only an experiment can have separated it from that one, whose identifier covers its runs.
+    boolean isHiddenByOther =
+        acceptedFindings.stream().anyMatch(other -> other.hides(signature))
+            || earlier.unfixed().anyMatch(other -> other.signature().hides(signature));
     boolean wasTested =
         failures.stream()
             .anyMatch(each ->
@@ -311,9 +314,9 @@ public final class Assessment {
         List.of(),
         Baseline.NONE,
         FixEvidence.NONE,
-        exceedsEarlierNights || hiddenBy.containsKey(signature),
-        failures.stream().map(Failure::tried).reduce(Conditions.NONE, Conditions::plus),
-        Map.of(),
+        exceedsEarlierNights || isHiddenByOther,
+        /* isReplayed= */ false,
+        /* keptBuild= */ null,
         failures.subList(0, 1));
   }
 
@@ -348,7 +351,7 @@ public final class Assessment {
                 && !acceptedFindings.contains(other));
   }
 
-  /** Returns a reason, if all {@code failures} are accepted. */
+  /** Returns the identifier that accepts all {@code failures}, if one does. */
   private Optional<String> acceptance(Entry entry, List<Failure> failures) {
     List<String> ids =
         failures.stream()
@@ -357,14 +360,28 @@ public final class Assessment {
                     .filter(each -> each.explains(failure.signature()))
                     .map(Signature::id)
                     .findFirst()
-                    .or(() -> failure.acceptedBySymptoms(accepted.keySet()))
+                    .or(() -> acceptanceBySymptoms(failure))
                     .stream())
             .toList();
-    return Optional.ofNullable(accepted.get(entry.signature().id()))
+    return Optional.of(entry.signature().id())
+        .filter(accepted::containsKey)
         .or(() ->
-            !entry.needsOwnId() && ids.size() == failures.size()
-                ? Optional.ofNullable(accepted.get(ids.getFirst()))
-                : Optional.empty());
+            ids.stream()
+                .findFirst()
+                .filter(_ -> !entry.needsOwnId() && ids.size() == failures.size()));
+  }
+
+  /** A replay may show its harm by another symptom, so it is also accepted if all such runs are. */
+  private Optional<String> acceptanceBySymptoms(Failure failure) {
+    List<Optional<String>> ofRuns =
+        observations.failures.stream()
+            .filter(each -> failure.runs() == 0 && each.runs() > 0)
+            .filter(each -> each.signature().hasSameHarm(failure.signature()))
+            .map(each -> each.acceptedBySymptoms(accepted.keySet()))
+            .toList();
+    return ofRuns.isEmpty() || ofRuns.contains(Optional.<String>empty())
+        ? failure.acceptedBySymptoms(accepted.keySet())
+        : ofRuns.getFirst();
   }
 
   private Map<String, Rate> rates(Signature signature, boolean countsAmbiguous) {
@@ -382,14 +399,14 @@ public final class Assessment {
   private void addAbsent(Entry entry) {
     Signature signature = entry.signature();
     boolean isAccepted = acceptance(entry, entry.samples()).isPresent();
-    if (!isAccepted && (entry.fix().showsFix() || !earlier.nights().contains(entry.lastBad()))) {
+    boolean wasTested = entry.samples().stream().anyMatch(this::wasTested);
+    // Without a stored run, nothing but its absence can show that a finding is gone.
+    boolean hasExpired =
+        entry.keptBuild() == null && wasTested && !earlier.nights().contains(entry.lastBad());
+    if (!isAccepted && (entry.fix().retests().showFix() || hasExpired)) {
       return;
     }
-    boolean wasTested = entry.samples().stream().anyMatch(this::wasTested);
-    // A failure that may be its own resets the passes.
-    Retests masked = new Retests(0, Rate.NONE, 0, maskedBy.containsKey(signature));
-    FixEvidence fix =
-        entry.fix().after(night.build(), false, observations.retestsOf(signature).plus(masked));
+    FixEvidence.Retests retests = observations.retestsOf(entry);
     Entry updated =
         new Entry(
             signature,
@@ -398,34 +415,40 @@ public final class Assessment {
             entry.lastBad(),
             Ledger.appendNight(entry.rates(), new Rate(0, wasTested ? observations.runs : 0)),
             entry.baseline(),
-            fix,
+            new FixEvidence(entry.fix().badBuilds(), retests),
             entry.needsOwnId(),
-            entry.tried(),
-            entry.extraFaults(),
+            entry.isReplayed(),
+            entry.keptBuild(),
             entry.samples());
     entries.add(updated);
-    if (wasTested) {
+    String evidence =
+        groups.keySet().stream()
+            .filter(other -> other.hides(signature) && !retests.showFix())
+            .map(other -> other.id() + " may be hiding it")
+            .findFirst()
+            .orElse(
+                entry.fix().badBuilds().contains(night.build())
+                    ? "this build has had it before"
+                    : retests.conclusion());
+    if (wasTested || !isAccepted) {
       String reason =
-          "last bad %s; %s%s"
+          "last bad %s; %s%s%s"
               .formatted(
                   entry.lastBad().describeBuild(),
-                  Optional.ofNullable(maskedBy.get(signature))
-                      .map(other -> other.id() + " may be hiding it")
-                      .orElseGet(() -> fix.describe(night.build())),
-                  isAccepted && fix.showsFix() ? "; remove it from accepted.yaml" : "");
-      report(
-          fix.showsFix() ? Status.FIXED : Status.NOT_SEEN,
-          updated,
-          signature.id(),
-          reason,
-          List.of());
+                  wasTested ? "" : "its configuration did not run; ",
+                  evidence,
+                  isAccepted && retests.showFix() ? "; remove it from accepted.yaml" : "");
+      Status status = retests.showFix() ? Status.FIXED : Status.NOT_SEEN;
+      report(status, updated, signature.id(), reason, List.of());
     }
   }
 
   private void report(
       Status status, Entry entry, String acceptingId, String reason, List<Failure> failures) {
+    Signature signature = entry.signature();
+    String title = signature.title(entry.isReplayed());
     findings.add(
-        new SeriesFinding(status, entry.signature(), acceptingId, reason, entry.rates(), failures));
+        new SeriesFinding(status, signature, title, acceptingId, reason, entry.rates(), failures));
   }
 
   private String describeAbsence(Entry entry) {

@@ -1,5 +1,9 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +15,15 @@ import java.util.TreeMap;
  *
  * @param rates by {@linkplain Failure#stratum stratum}
  * @param raises how often users have accepted a higher rate
+ * @param shares by stratum, the highest {@linkplain Extent#share share} of violations in a run
  */
-record Baseline(Map<String, Rate> rates, int nights, int raises) {
-  static final Baseline NONE = new Baseline(Map.of(), 0, 0);
+record Baseline(
+    Map<String, Rate> rates,
+    int nights,
+    int raises,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, Double> shares) {
+  static final Baseline NONE = new Baseline(Map.of(), 0, 0, Map.of());
   private static final int MAX_NIGHTS = 7;
 
   /** One night in a thousand exceeds this many standard deviations by chance. */
@@ -26,23 +36,29 @@ record Baseline(Map<String, Rate> rates, int nights, int raises) {
   private static final double MIN_FACTOR = 1.5;
 
   /** Adds a night. After the first ones, only new strata are added, and unused ones dropped. */
-  Baseline plus(Map<String, Rate> tonight) {
+  Baseline plus(Map<String, Rate> tonight, List<Failure> failures) {
     Map<String, Rate> all = new TreeMap<>(rates);
     tonight.forEach((stratum, rate) ->
         all.merge(stratum, rate, (old, added) -> nights < MAX_NIGHTS ? old.plus(added) : old));
     if (all.size() > MAX_NIGHTS * tonight.size() + Ledger.MAX_NIGHTS) {
       all.keySet().retainAll(tonight.keySet());
     }
-    return new Baseline(all, nights + 1, raises);
+    Map<String, Double> highest = new TreeMap<>(shares);
+    failures.stream()
+        .filter(each -> nights < MAX_NIGHTS || !shares.containsKey(each.stratum()))
+        .forEach(each -> highest.merge(each.stratum(), each.extent().share(), Math::max));
+    highest.keySet().retainAll(all.keySet());
+    return new Baseline(all, nights + 1, raises, highest);
   }
 
-  Baseline raisedTo(Map<String, Rate> tonight) {
-    return new Baseline(tonight, 1, raises + 1);
+  /** Returns an empty baseline, after users have accepted a worse state this many {@code times}. */
+  static Baseline raised(int times) {
+    return new Baseline(Map.of(), 0, times, Map.of());
   }
 
   /** Returns the identifier that accepts the next higher rate of a finding. */
   String raiseId(Signature finding) {
-    return Identity.identifier(finding.id(), "more often " + raises);
+    return FindingIds.of(finding.id(), "more often " + raises);
   }
 
   /** Describes a significant increase; empty if there is none. */

@@ -32,12 +32,18 @@ public record Conditions(@JsonValue List<String> names) {
   public static final String POWER_LOSS = "power-loss";
   private static final List<String> RESTARTING = List.of(POWER_LOSS, "corrupt", "upgrade");
 
+  private static final List<String> TIMING = List.of(KILL, "pause", "network", "stall");
+
   /** Bounds the number of {@link #subsets}. */
   private static final int MAX_NEEDED_KINDS = 6;
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public Conditions {
     names = List.copyOf(new TreeSet<>(names));
+  }
+
+  public static Conditions of(String... names) {
+    return new Conditions(List.of(names));
   }
 
   /** Returns the conditions that one fault creates. */
@@ -135,12 +141,17 @@ public record Conditions(@JsonValue List<String> names) {
     return new Conditions(names.stream().filter(other.names::contains).toList());
   }
 
-  Conditions minus(Conditions other) {
+  public Conditions minus(Conditions other) {
     return new Conditions(names.stream().filter(name -> !other.names.contains(name)).toList());
   }
 
   public Conditions plus(Conditions other) {
     return new Conditions(Stream.concat(names.stream(), other.names.stream()).toList());
+  }
+
+  /** Returns whether these faults change only when things happen, and damage no data. */
+  public boolean changeOnlyTiming() {
+    return TIMING.containsAll(kinds().names);
   }
 
   /** Returns these conditions without their details. */
@@ -158,7 +169,7 @@ public record Conditions(@JsonValue List<String> names) {
   }
 
   /** Returns the kinds that no other implies. */
-  List<String> independentKinds() {
+  public List<String> independentKinds() {
     return kinds().names.stream()
         .filter(name -> !name.equals(KILL) || Collections.disjoint(names, RESTARTING))
         .toList();
@@ -184,7 +195,7 @@ public record Conditions(@JsonValue List<String> names) {
   }
 
   /** Returns a text such as {@code pause and power-loss with unsynced log}. */
-  String describe() {
+  public String describe() {
     List<String> kinds =
         independentKinds().stream()
             .map(kind -> kind.equals("network") ? "network faults" : kind)

@@ -1,9 +1,15 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,30 +17,43 @@ import org.jspecify.annotations.Nullable;
 /**
  * One harm in one run. Immutable.
  *
- * @param signature with the fewest conditions under which the run, or a replay of it, had the harm
+ * @param signature with the conditions of the run or, from an earlier release, of a replay
  * @param original the conditions of the run itself
  * @param stratum the group of similar, independent runs that it belongs to; empty if it was derived
  *     from another run, and so says nothing about a rate
  * @param runs how many such runs it stands for; 0 for a replay or a retest
- * @param tried the kinds of fault that replays have left out
+ * @param basis how well experiments have shown that it needs its conditions; null if none has
  */
+@JsonIgnoreProperties("tried")
 public record Failure(
     Signature signature,
     Conditions original,
     List<Identity> symptoms,
     String stratum,
     int runs,
-    Conditions tried,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Basis basis,
     Example example) {
+
+  /** What has shown that a failure needs each of its faults. */
+  public enum Basis {
+    /** A replay without the fault passed. That may be chance, since it had another timing. */
+    REPLAYED,
+    /** Variations with the fault failed too often for that. */
+    PROVEN,
+    /** Like {@link #PROVEN}, but on a real cluster, where no run can be replayed. */
+    COMPARED
+  }
+
   /**
    * The run that shows a failure.
    *
-   * @param trigger see {@link RunContext#trigger}
+   * @param extent null if an earlier release stored the run
    * @param directory relative to that of the night; null if the run is not stored
    */
+  @JsonIgnoreProperties("trigger")
   public record Example(
       Reproducer reproducer,
-      List<String> trigger,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Extent extent,
       List<String> fileSystems,
       String headline,
       @Nullable String directory) {}
@@ -57,16 +76,34 @@ public record Failure(
                     group,
                     stratum,
                     runs,
-                    Conditions.NONE,
+                    null,
                     new Example(
-                        reproducer,
-                        context.trigger(),
+                        runs > 0 ? reproducer.after(context.powerFailures()) : reproducer,
+                        context.extents().get(group.getFirst().kind().checker()),
                         context.fileSystems(),
                         failures.isEmpty()
                             ? headline
                             : group.getFirst().title() + ", in a run with other violations",
                         null))));
     return failures;
+  }
+
+  /** Returns the headline of a run with violations. */
+  public static String headlineOf(List<CheckResult> results) {
+    return results.stream()
+        .filter(each -> each.verdict() instanceof Verdict.Invalid)
+        .map(CheckResult::summary)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns the kinds of fault that preceded it. */
+  public Conditions kinds() {
+    return signature.needs().kinds();
+  }
+
+  public Extent extent() {
+    return Objects.requireNonNullElse(example.extent, Extent.NONE);
   }
 
   boolean needsPosix() {
@@ -78,71 +115,37 @@ public record Failure(
   }
 
   public Failure storedIn(@Nullable String directory) {
-    return new Failure(
-        signature,
-        original,
-        symptoms,
-        stratum,
-        runs,
-        tried,
-        new Example(
-            reproducer(), example.trigger, example.fileSystems, example.headline, directory));
+    Example stored =
+        new Example(reproducer(), example.extent, example.fileSystems, example.headline, directory);
+    return new Failure(signature, original, symptoms, stratum, runs, basis, stored);
   }
 
   /**
-   * Returns this failure after a replay that left out {@code kinds}, and had the harm if {@code
-   * recurred} is present.
+   * Returns this failure of a replay or a retest as one of {@code finding}, whose run it varies.
    */
-  public Failure replayedWithout(Conditions kinds, Optional<Failure> recurred) {
-    Failure smaller =
-        recurred
-            .filter(each -> each.signature.needs().kinds().isWeakerThan(signature.needs().kinds()))
-            .orElse(this);
-    return new Failure(
-        signature.with(signature.needs().intersection(smaller.signature.needs())),
-        original,
-        symptoms,
-        stratum,
-        runs,
-        tried.plus(kinds),
-        new Example(
-            smaller.reproducer(),
-            smaller.example.trigger,
-            example.fileSystems,
-            example.headline,
-            example.directory));
+  public Failure attributedTo(Signature finding) {
+    return new Failure(finding, finding.needs(), symptoms, stratum, runs, basis, example);
   }
 
-  /**
-   * Returns this failure of a replay or a retest of {@code parent}, with the symptoms of that one.
-   * A campaign that released identifiers made pass must not fail because of runs that it never
-   * planned.
-   */
-  public Failure derivedFrom(Failure parent) {
-    // A variation may show the harm before a fault, which does not make the finding worse.
-    Conditions had =
-        signature.hasSameHarm(parent.signature)
-            ? original.plus(parent.signature.needs())
-            : original;
-    return new Failure(signature.with(had), had, parent.symptoms, stratum, runs, tried, example);
+  public Failure shownBy(Basis experiments) {
+    return new Failure(signature, original, symptoms, stratum, runs, experiments, example);
   }
 
   boolean resembles(Failure other) {
-    return stratum.equals(other.stratum)
+    return basis == other.basis
+        && stratum.equals(other.stratum)
         && signature.equals(other.signature)
         && original.equals(other.original)
         && symptoms.equals(other.symptoms);
   }
 
   Failure plus(Failure similar) {
-    return new Failure(signature, original, symptoms, stratum, runs + similar.runs, tried, example);
+    return new Failure(signature, original, symptoms, stratum, runs + similar.runs, basis, example);
   }
 
-  /** Returns an identifier that accepts one of its symptoms, if all of them have one. */
+  /** Returns an identifier of an earlier release that accepts its symptoms. */
   Optional<String> acceptedBySymptoms(Set<String> acceptedIds) {
-    return symptoms.stream().allMatch(each -> each.acceptedAs(acceptedIds).isPresent())
-        ? symptoms.getFirst().acceptedAs(acceptedIds)
-        : Optional.empty();
+    return signature.harm().acceptedAs(symptoms, acceptedIds);
   }
 
   /** Returns the run's directory, unless it has none or that has been deleted. */

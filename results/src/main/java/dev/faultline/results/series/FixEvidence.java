@@ -1,87 +1,48 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The evidence about the fix of a finding, over all nights. The old build is gone by the time of a
- * fix, so its failure rate is measured while the finding is still there.
+ * The evidence about the fix of a finding, over all nights.
  *
  * @param badBuilds the latest builds that had the finding
- * @param onBadBuilds how many variations of its failures failed with those builds
- * @param passes the variations that other builds have passed since then
- * @param variations how many have been made, so that none is repeated
  */
-public record FixEvidence(List<String> badBuilds, Rate onBadBuilds, int passes, int variations) {
-  public static final int MIN_OLD_RUNS = 20;
-  public static final int MIN_OLD_FAILURES = 5;
-  private static final int MIN_PASSES = 60;
-  public static final int RULE_OF_THREE = 3;
-  public static final int IMPROVEMENT_FACTOR = 10;
+@JsonIgnoreProperties("variations")
+public record FixEvidence(List<String> badBuilds, Retests retests) {
+  static final FixEvidence NONE = new FixEvidence(List.of(), Retests.NONE);
 
-  /** The limit for measuring the failure rate of a finding that variations rarely show. */
-  private static final int MAX_OLD_RUNS = 200;
-
-  static final FixEvidence NONE = new FixEvidence(List.of(), Rate.NONE, 0, 0);
-
-  /** Returns how many passes show a rate below a tenth of {@code old}, with 95 % confidence. */
-  public static int requiredPasses(Rate old) {
-    return old.failures() < MIN_OLD_FAILURES
-        ? MIN_PASSES
-        : (int)
-            Math.max(
-                MIN_PASSES,
-                Math.ceilDiv(old.runs() * RULE_OF_THREE * IMPROVEMENT_FACTOR, old.failures()));
+  /** What the retests have shown, and a {@code conclusion} about them for people. */
+  public record Retests(FixProgress progress, boolean showFix, String conclusion) {
+    static final Retests NONE = new Retests(FixProgress.NONE, false, "not retested yet");
   }
 
-  FixEvidence after(String build, boolean wasSeen, Retests retests) {
-    int made = variations + retests.runs();
-    if (wasSeen || badBuilds.contains(build)) {
-      return new FixEvidence(
-          Stream.concat(Stream.of(build), badBuilds.stream())
-              .distinct()
-              .limit(Ledger.MAX_NIGHTS)
-              .toList(),
-          onBadBuilds.plus(retests.variations()),
-          0,
-          made);
-    }
+  /** Earlier releases stored counts, and required at least 60 passes at a tenth of the old rate. */
+  @JsonCreator
+  static FixEvidence read(
+      @JsonProperty("badBuilds") List<String> badBuilds,
+      @JsonProperty(value = "retests", isRequired = OptBoolean.FALSE) @Nullable Retests retests,
+      @JsonProperty(value = "onBadBuilds", isRequired = OptBoolean.FALSE) @Nullable Rate old,
+      @JsonProperty(value = "passes", isRequired = OptBoolean.FALSE) @Nullable Integer passes) {
+    boolean wasFixed = old != null && passes != null && passes >= Math.max(60, 30 / old.fraction());
+    Retests earlier =
+        wasFixed ? new Retests(FixProgress.NONE, true, "retests passed") : Retests.NONE;
+    return new FixEvidence(badBuilds, Objects.requireNonNullElse(retests, earlier));
+  }
+
+  /** Returns the evidence after {@code build} has had the finding, which voids all passes. */
+  FixEvidence seenIn(String build, FixProgress progress) {
     return new FixEvidence(
-        badBuilds, onBadBuilds, retests.doubted() ? 0 : passes + retests.passes(), made);
-  }
-
-  boolean knowsOldRate() {
-    return onBadBuilds.runs() >= MIN_OLD_RUNS && onBadBuilds.failures() >= MIN_OLD_FAILURES;
-  }
-
-  boolean needsOldRuns() {
-    return !knowsOldRate() && onBadBuilds.runs() < MAX_OLD_RUNS;
-  }
-
-  /** Returns whether the variations of the present samples fail often enough to keep them. */
-  boolean hasUsefulSamples() {
-    return knowsOldRate() || (onBadBuilds.failures() > 0 && needsOldRuns());
-  }
-
-  /** The old rate applies only to the samples with which it was measured. */
-  FixEvidence forOtherSamples() {
-    return new FixEvidence(badBuilds, Rate.NONE, 0, variations);
-  }
-
-  boolean showsFix() {
-    return knowsOldRate() && passes >= requiredPasses(onBadBuilds);
-  }
-
-  /** Explains why a finding that {@code build} did not show is, or is not, fixed. */
-  String describe(String build) {
-    if (badBuilds.contains(build)) {
-      return "this build has had it before";
-    }
-    if (!knowsOldRate()) {
-      return "its earlier failure rate is too uncertain to confirm a fix";
-    }
-    return showsFix()
-        ? "%d retests passed; before, %s failed".formatted(passes, onBadBuilds.describe())
-        : "%d of %d required retests have passed".formatted(passes, requiredPasses(onBadBuilds));
+        Stream.concat(Stream.of(build), badBuilds.stream())
+            .distinct()
+            .limit(Ledger.MAX_NIGHTS)
+            .toList(),
+        new Retests(progress.withoutNewBuild(), false, Retests.NONE.conclusion));
   }
 }

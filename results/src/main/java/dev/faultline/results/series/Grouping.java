@@ -5,15 +5,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Divides the failures of a night into findings. */
 final class Grouping {
-  /** A common detail may be a coincidence, unless this many failures had no other. */
-  private static final int MIN_SEEDS_FOR_DETAIL = 3;
-
-  /** The same for each of several common faults, counting failures and replays that passed. */
-  private static final int MIN_SUPPORT = 3;
-
   private Grouping() {}
 
   /**
@@ -26,19 +21,26 @@ final class Grouping {
    */
   static Map<Signature, List<Failure>> of(List<Failure> failures, List<Signature> known) {
     List<Signature> all = new ArrayList<>(known);
-    List<Failure> unexplained = new ArrayList<>(failures);
-    unexplained.removeIf(
-        failure -> known.stream().anyMatch(each -> each.explains(failure.signature())));
-    unexplained.sort(
-        Comparator.comparingInt(each -> each.signature().harm().possibleCauses().size()));
-    while (!unexplained.isEmpty()) {
-      Signature first = unexplained.getFirst().signature();
-      Signature next =
-          commonCause(
-              unexplained.stream().filter(each -> each.signature().hasSameHarm(first)).toList());
-      all.add(next);
-      unexplained.removeIf(each -> next.explains(each.signature()));
+    // An unspecific symptom joins a finding that can have caused it.
+    for (Failure failure :
+        failures.stream()
+            .sorted(
+                Comparator.comparingInt(each -> each.signature().harm().possibleCauses().size()))
+            .toList()) {
+      Signature signature = failure.signature();
+      boolean isNew =
+          all.stream()
+              .noneMatch(
+                  each -> each.explains(signature) && each.needs().includes(failure.kinds()));
+      if (isNew && failure.basis() != null && failure.basis() != Failure.Basis.REPLAYED) {
+        all.add(signature.with(failure.kinds().boundedKinds()));
+      }
     }
+    all.addAll(
+        byCommonFaults(
+            failures.stream()
+                .filter(failure -> all.stream().noneMatch(it -> it.explains(failure.signature())))
+                .map(failure -> failure.signature().with(failure.kinds().boundedKinds()))));
     Map<Signature, List<Failure>> groups = new LinkedHashMap<>();
     List<List<Signature>> candidates =
         failures.stream().map(each -> candidates(each, all)).toList();
@@ -64,62 +66,29 @@ final class Grouping {
         .toList();
   }
 
-  /** Returns a finding that explains as many as possible of these failures with one harm. */
-  private static Signature commonCause(List<Failure> failures) {
-    Signature any = failures.getFirst().signature();
-    if (any.harm().namesCause()) {
-      // The error identifies the bug, so faults that may be incidental would only cause alarms.
-      Conditions common = commonConditions(failures).boundedKinds();
-      List<String> kinds = common.independentKinds();
-      boolean isSupported =
-          kinds.size() == 1
-              || kinds.stream()
-                  .allMatch(
-                      kind -> seeds(failures) + replaysWithout(kind, failures) >= MIN_SUPPORT);
-      return any.with(isSupported ? common : Conditions.NONE);
-    }
-    if (failures.stream()
-        .anyMatch(each -> each.signature().needs().kinds().equals(Conditions.NONE))) {
-      return any.with(Conditions.NONE);
-    }
-    List<Failure> largest =
-        failures.stream()
-            .flatMap(each -> each.signature().needs().kinds().names().stream())
-            .distinct()
-            .sorted()
-            .map(kind ->
-                failures.stream()
-                    .filter(each -> each.signature().needs().names().contains(kind))
-                    .toList())
-            .max(Comparator.comparingLong(Grouping::seeds).thenComparingInt(List::size))
-            .orElseThrow();
-    Conditions common = commonConditions(largest);
-    boolean hasDetail =
-        common.details().size() == 1
-            && seeds(
-                    largest.stream()
-                        .filter(each -> each.signature().needs().details().size() == 1)
-                        .toList())
-                >= MIN_SEEDS_FOR_DETAIL;
-    return any.with(
-        common.boundedKinds().plus(new Conditions(hasDetail ? common.details() : List.of())));
-  }
-
-  static Conditions commonConditions(List<Failure> failures) {
-    return failures.stream()
-        .map(each -> each.signature().needs())
-        .reduce(Conditions::intersection)
-        .orElseThrow();
-  }
-
-  static long replaysWithout(String kind, List<Failure> failures) {
-    return failures.stream().filter(each -> each.tried().names().contains(kind)).count();
-  }
-
-  private static long seeds(List<Failure> failures) {
-    return failures.stream()
-        .map(each -> each.reproducer().options().getOrDefault("seed", ""))
+  /**
+   * Names failures for which no experiment has proven a cause, as on a real cluster. Those with one
+   * harm and a fault in common are one finding, which has the faults that all of them had.
+   */
+  private static List<Signature> byCommonFaults(Stream<Signature> failures) {
+    List<Signature> findings = new ArrayList<>();
+    failures
         .distinct()
-        .count();
+        .sorted(
+            Comparator.comparingInt((Signature each) -> each.harm().possibleCauses().size())
+                .thenComparingInt(each -> each.needs().names().size())
+                .thenComparing(each -> each.needs().names().toString()))
+        .filter(failure -> findings.stream().noneMatch(each -> each.explains(failure)))
+        .forEachOrdered(failure -> {
+          for (int i = 0; i < findings.size(); i++) {
+            Conditions common = findings.get(i).needs().intersection(failure.needs());
+            if (findings.get(i).hasSameHarm(failure) && !common.equals(Conditions.NONE)) {
+              findings.set(i, failure.with(common));
+              return;
+            }
+          }
+          findings.add(failure);
+        });
+    return findings;
   }
 }

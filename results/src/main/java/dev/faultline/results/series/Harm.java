@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -115,6 +116,26 @@ public record Harm(String key, String title, boolean namesCause) {
         .filter(each -> each.getValue().contains(kind.violation()))
         .map(Map.Entry::getKey)
         .findFirst();
+  }
+
+  /** Returns the kinds of violation in the class of {@code kind}; none if it has no class. */
+  static List<FindingKind> kindsLike(FindingKind kind) {
+    return CLASSES.stream()
+        .filter(each -> classOf(kind).equals(Optional.of(each.getKey())))
+        .flatMap(each -> each.getValue().stream())
+        .flatMap(word ->
+            Stream.of(kind.checker(), "linearizable", "transactions")
+                .distinct()
+                .map(checker -> new FindingKind(checker, word)))
+        .toList();
+  }
+
+  /** Returns an identifier of a symptom that accepts all {@code symptoms} of this harm. */
+  Optional<String> acceptedAs(List<Identity> symptoms, Set<String> acceptedIds) {
+    List<String> ids =
+        symptoms.stream().flatMap(each -> each.acceptedAs(acceptedIds).stream()).toList();
+    boolean isClass = CLASSES.stream().anyMatch(each -> each.getKey().equals(this));
+    return ids.stream().findFirst().filter(_ -> isClass || ids.size() == symptoms.size());
   }
 
   private static Harm of(Identity symptom) {

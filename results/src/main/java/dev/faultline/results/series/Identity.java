@@ -2,9 +2,7 @@ package dev.faultline.results.series;
 
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
-import dev.faultline.results.migration.FormerNames;
-import dev.faultline.results.migration.NameChecksum;
-import java.util.HexFormat;
+import dev.faultline.results.migration.EarlierKinds;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,9 +48,20 @@ public record Identity(String system, String workload, FindingKind kind) {
     return system.replaceFirst("^([\\w-]+):\\S+", "$1");
   }
 
-  /** Returns the most precise of the {@code acceptedIds} identifiers that matches this finding. */
+  /**
+   * Returns the most precise of the {@code acceptedIds} that matches this symptom. Which workload
+   * and symptom reveal a bug changes with the search, so an identifier covers all of its harm.
+   */
   public Optional<String> acceptedAs(Set<String> acceptedIds) {
-    return names().stream().filter(acceptedIds::contains).findFirst();
+    if (acceptedIds.isEmpty()) {
+      return Optional.empty();
+    }
+    Stream<String> ofSameHarm =
+        Harm.kindsLike(kind).stream()
+            .flatMap(like ->
+                EarlierKinds.WORKLOADS.stream().map(other -> new Identity(system, other, like)))
+            .map(Identity::shortName);
+    return Stream.concat(names().stream(), ofSameHarm).filter(acceptedIds::contains).findFirst();
   }
 
   /**
@@ -62,7 +71,9 @@ public record Identity(String system, String workload, FindingKind kind) {
     boolean isPrecise =
         names(name -> FindingKinds.named(kind.checker(), name).equals(kind))
             .anyMatch(acceptedIds::contains);
-    return acceptedAs(acceptedIds)
+    return names().stream()
+        .filter(acceptedIds::contains)
+        .findFirst()
         .filter(_ -> !isPrecise)
         .map(broad ->
             "%s can accept unrelated findings; use %s for '%s'"
@@ -104,29 +115,7 @@ public record Identity(String system, String workload, FindingKind kind) {
                     .map(name -> shortName(name, workload, violation))));
   }
 
-  /** Returns {@code F-} followed by the CRC-32 of the arguments and the checker's name. */
   private String shortName(String systemName, String workloadScope, String violation) {
-    return identifier(systemName, workloadScope, kind.checker(), violation);
-  }
-
-  static String identifier(String... parts) {
-    String identifier = checksum(parts);
-    for (int i = 0; i < parts.length; i++) {
-      String[] formerParts = parts.clone();
-      for (String former : FormerNames.of(parts[i])) {
-        formerParts[i] = former;
-        FormerNames.add(checksum(formerParts), identifier);
-      }
-    }
-    return identifier;
-  }
-
-  private static String checksum(String... parts) {
-    NameChecksum sum =
-        Stream.of(parts)
-            .map(NameChecksum::of)
-            .reduce((first, next) -> first.followedBy(NameChecksum.of("\n")).followedBy(next))
-            .orElseThrow();
-    return "F-" + HexFormat.of().toHexDigits(sum.crc());
+    return FindingIds.of(systemName, workloadScope, kind.checker(), violation);
   }
 }

@@ -1,11 +1,11 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +27,12 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
    * @param lastGood the night before {@code firstBad}, if it tested the same with another build
    * @param rates for the last of the ledger's nights, since it was first seen
    * @param needsOwnId whether identifiers that match it were accepted for another finding
-   * @param tried the kinds of fault that replays left out in its first night
-   * @param extraFaults for kinds of fault that it does not need, the lowest share of a night's runs
-   *     whose failure may have needed one; see {@link HiddenFindings}
-   * @param samples the failures that are retested
+   * @param isReplayed whether replays have shown that it needs its conditions
+   * @param keptBuild the build with which later ones are compared; null if it has no stored run
+   * @param samples its latest failures
    */
-  record Entry(
+  @JsonIgnoreProperties({"tried", "extraFaults"})
+  public record Entry(
       Signature signature,
       @Nullable Night lastGood,
       Night firstBad,
@@ -41,40 +41,34 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       Baseline baseline,
       FixEvidence fix,
       boolean needsOwnId,
-      Conditions tried,
       @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
-          Map<String, Double> extraFaults,
-      List<Failure> samples) {}
+          boolean isReplayed,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String keptBuild,
+      List<Failure> samples) {
 
-  Stream<Entry> unfixed() {
-    return entries.stream().filter(each -> !each.fix.showsFix());
+    /**
+     * Returns by what factor {@code failure} exceeds the violations that this finding has had in
+     * similar runs; empty if it has had none in those.
+     */
+    public Optional<Double> excessOf(Failure failure) {
+      return Optional.ofNullable(baseline.shares().get(failure.stratum()))
+          .filter(share -> share > 0)
+          .map(share -> failure.extent().share() / share);
+    }
+
+    /** Returns the name of the run that the state keeps with it, if it has one. */
+    public Optional<String> keptRun() {
+      return Optional.ofNullable(keptBuild)
+          .map(build -> signature.id() + "-" + build.replaceAll("\\W", ""));
+    }
   }
 
-  /** Returns the older finding that can have caused every failure of {@code entry}. */
-  Optional<Signature> hiding(Entry entry) {
-    return unfixed()
-        .filter(each ->
-            entry.needsOwnId
-                && each.firstBad.started().isBefore(entry.firstBad.started())
-                && each.signature.explains(entry.signature))
-        .map(Entry::signature)
-        .findFirst();
+  public Stream<Entry> unfixed() {
+    return entries.stream().filter(each -> !each.fix.retests().showFix());
   }
 
-  Optional<Entry> entry(Signature signature) {
+  public Optional<Entry> entry(Signature signature) {
     return entries.stream().filter(each -> each.signature.equals(signature)).findFirst();
-  }
-
-  /**
-   * Returns whether the harm of {@code other} was known while {@code finding} was still present.
-   */
-  public boolean knewTogether(Signature finding, Signature other) {
-    return entry(finding).stream()
-        .anyMatch(known ->
-            entries.stream()
-                .anyMatch(each ->
-                    each.signature.with(Conditions.NONE).explains(other)
-                        && !each.firstBad.started().isAfter(known.lastBad.started())));
   }
 
   static <T> List<T> appendNight(List<T> earlier, T tonight) {

@@ -16,7 +16,7 @@ public record Night(Instant started, String label, String build) {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   public static Night of(Instant started, String label, String programChecksum, String arguments) {
-    return new Night(started, label, Identity.identifier(programChecksum, arguments).substring(2));
+    return new Night(started, label, FindingIds.of(programChecksum, arguments).substring(2));
   }
 
   String describeBuild() {

@@ -1,24 +1,28 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * What the runs of one night have shown. It is stored in the night's directory. Not thread-safe.
  */
+@JsonIgnoreProperties({"retests", "comparisons"})
 public final class Observations {
   public static final String FILE_NAME = "series-observations.json";
   private static final int VERSION = 1;
@@ -40,12 +44,19 @@ public final class Observations {
   @JsonProperty SortedSet<String> sources = new TreeSet<>();
   @JsonProperty SortedSet<String> configurations = new TreeSet<>();
   @JsonProperty SortedMap<String, Long> runsByStratum = new TreeMap<>();
-  @JsonProperty SortedMap<String, Retests> retests = new TreeMap<>();
   @JsonProperty List<Progress> coverage = new ArrayList<>();
   @JsonProperty List<Failure> failures = new ArrayList<>();
 
-  @JsonProperty(isRequired = OptBoolean.FALSE)
-  List<FaultComparison> comparisons = new ArrayList<>();
+  @JsonProperty int retestRuns;
+
+  /** The retests of each finding up to this night, by its identifier. */
+  @JsonProperty SortedMap<String, FixEvidence.Retests> fixes = new TreeMap<>();
+
+  /** For each finding that harms more than with its kept build, a text about that. */
+  @JsonProperty SortedMap<String, String> worse = new TreeMap<>();
+
+  /** The findings whose failures had as much harm with only the needs of another finding. */
+  @JsonProperty SortedSet<String> refuted = new TreeSet<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
@@ -83,16 +94,25 @@ public final class Observations {
     failures.add(failure);
   }
 
-  /** Adds those of a shard, or of a hunt in a campaign. */
-  public void add(Observations other) {
+  /**
+   * Adds those of a shard, or of a hunt in a campaign.
+   *
+   * @param relocate returns the present directory of one of their runs
+   */
+  public void add(Observations other, UnaryOperator<String> relocate) {
     runs += other.runs;
     replays += other.replays;
     sources.addAll(other.sources);
     configurations.addAll(other.configurations);
     other.runsByStratum.forEach((stratum, count) -> runsByStratum.merge(stratum, count, Long::sum));
-    other.retests.forEach((id, each) -> retests.merge(id, each, Retests::plus));
-    failures.addAll(other.failures);
-    comparisons.addAll(other.comparisons);
+    retestRuns += other.retestRuns;
+    fixes.putAll(other.fixes);
+    worse.putAll(other.worse);
+    refuted.addAll(other.refuted);
+    for (Failure each : other.failures) {
+      String directory = each.example().directory();
+      failures.add(directory == null ? each : each.storedIn(relocate.apply(directory)));
+    }
     // Shards cover much the same, so their curves cannot be added.
     coverage = other.coverage.size() > coverage.size() ? other.coverage : coverage;
   }
@@ -101,8 +121,36 @@ public final class Observations {
     coverage.add(progress);
   }
 
-  public void addRetest(Signature finding, Retests result) {
-    retests.merge(finding.id(), result, Retests::plus);
+  /** Adds the observations of the shard in {@code from}, and copies their runs to {@code to}. */
+  public void addShard(Observations shard, Path from, Path to, UnaryOperator<String> rename)
+      throws IOException {
+    for (Failure failure : shard.failures) {
+      Optional<Path> run = failure.directoryIn(from);
+      if (run.isPresent()) {
+        String name = from.toAbsolutePath().relativize(run.get().toAbsolutePath()).toString();
+        new RunDirectory(run.get()).copyTo(Files.createDirectories(to.resolve(rename.apply(name))));
+      }
+    }
+    add(shard, rename);
+  }
+
+  public void addRetests(Signature finding, FixEvidence.Retests soFar, int newRuns) {
+    fixes.put(finding.id(), soFar);
+    retestRuns += newRuns;
+  }
+
+  /** Notes that {@code finding} harms more than it did, as {@code description} says. */
+  public void addWorse(Signature finding, String description) {
+    worse.put(finding.id(), description);
+  }
+
+  public boolean isWorse(Signature finding) {
+    return worse.containsKey(finding.id());
+  }
+
+  /** Notes that a finding with fewer needs has caused a failure that {@code finding} explains. */
+  public void addRefuted(Signature finding) {
+    refuted.add(finding.id());
   }
 
   public void countReplay() {
@@ -110,23 +158,12 @@ public final class Observations {
   }
 
   public void replace(Failure old, Failure updated) {
-    failures.set(failures.indexOf(old), updated);
+    Collections.replaceAll(failures, old, updated);
   }
 
-  public void replace(FaultComparison old, FaultComparison updated) {
-    comparisons.remove(old);
-    comparisons.add(updated);
-  }
-
-  public int comparisonRuns(Predicate<Reproducer> isCounted) {
-    return comparisons.stream()
-        .filter(each -> isCounted.test(each.run()))
-        .mapToInt(FaultComparison::runs)
-        .sum();
-  }
-
+  /** Returns a live view, to which failures are only appended. */
   public List<Failure> failures() {
-    return List.copyOf(failures);
+    return Collections.unmodifiableList(failures);
   }
 
   /** Returns the number of runs, without replays and retests. */
@@ -138,13 +175,13 @@ public final class Observations {
     return replays;
   }
 
-  /** Includes the {@link #comparisonRuns}. */
   public int retestRuns() {
-    return comparisonRuns(_ -> true) + retests.values().stream().mapToInt(Retests::runs).sum();
+    return retestRuns;
   }
 
-  Retests retestsOf(Signature finding) {
-    return retests.getOrDefault(finding.id(), Retests.NONE);
+  /** Returns the retests of a finding, including those of the earlier nights. */
+  public FixEvidence.Retests retestsOf(Ledger.Entry finding) {
+    return fixes.getOrDefault(finding.signature().id(), finding.fix().retests());
   }
 
   /** Returns the identifiers of the symptoms that have occurred only in accepted findings. */

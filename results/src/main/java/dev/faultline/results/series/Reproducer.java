@@ -1,5 +1,11 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.results.PowerFailure;
 import dev.faultline.results.migration.EarlierOptions;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +18,18 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param configuration see {@link #configurationKey}; empty if the run cannot be repeated
  * @param options what it adds to that configuration, at least its seed
  * @param leftOut the kinds of fault that are removed from its plan
- * @param variation the number of its variation, as {@code confirm} makes them; 0 for none
+ * @param variation the number of a variation with other random choices and timing; 0 for none
+ * @param powerFailures those that the simulator injected outside the plan
  */
 public record Reproducer(
     String configuration,
     @JsonDeserialize(converter = EarlierOptions.class) Map<String, String> options,
     Conditions leftOut,
-    int variation) {
+    int variation,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<PowerFailure> powerFailures) {
   private static final List<String> NIGHTLY_OPTIONS =
       List.of(
           "seed",
@@ -33,7 +44,7 @@ public record Reproducer(
           "arguments");
 
   public static Reproducer of(String configuration, Map<String, String> options) {
-    return new Reproducer(configuration, options, Conditions.NONE, 0);
+    return new Reproducer(configuration, options, Conditions.NONE, 0, List.of());
   }
 
   /** Identifies what is tested, apart from the seed, the build and the places of its files. */
@@ -41,19 +52,15 @@ public record Reproducer(
     Map<String, String> lasting = new TreeMap<>(EarlierOptions.original(options));
     lasting.keySet().removeAll(NIGHTLY_OPTIONS);
     return EarlierOptions.originalConfiguration(name)
-        + Identity.identifier(system, lasting.toString()).substring(1);
+        + FindingIds.of(system, lasting.toString()).substring(1);
   }
 
-  public Reproducer without(Conditions kinds) {
-    return new Reproducer(configuration, options, leftOut.plus(kinds), variation);
+  /** Returns the variation {@code number} of the original run, without these kinds of fault. */
+  public Reproducer varied(Conditions kinds, int number) {
+    return new Reproducer(configuration, options, kinds, number, powerFailures);
   }
 
-  public Reproducer varied(int number) {
-    return new Reproducer(configuration, options, leftOut, number);
-  }
-
-  /** Returns whether it is a run of the series itself, or such a run with fewer faults. */
-  boolean canBeVaried() {
-    return !configuration.isEmpty() && variation == 0;
+  Reproducer after(List<PowerFailure> failures) {
+    return new Reproducer(configuration, options, leftOut, variation, failures);
   }
 }

@@ -1,12 +1,17 @@
 package dev.faultline.results.series;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.faults.DiskLosses;
-import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.results.PowerFailure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,21 +22,32 @@ import java.util.Set;
  * The circumstances of a run's violations.
  *
  * @param system see {@link Signature#system}
- * @param trigger the ids of the faults that took effect before the last violation
  * @param fileSystems those on which its power losses can happen; empty if they lost nothing
+ * @param extents by checker; empty if an earlier release stored the run
+ * @param powerFailures those outside the plan, if the run had a violation
  */
+@JsonIgnoreProperties("trigger")
 public record RunContext(
-    String system, Conditions conditions, List<String> trigger, List<String> fileSystems) {
+    String system,
+    Conditions conditions,
+    List<String> fileSystems,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, Extent> extents,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<PowerFailure> powerFailures) {
   static final List<String> ONLY_POSIX = List.of(FileSystemType.POSIX.label());
 
+  /** Returns the context of a run of which only the kinds of fault are known. */
+  public static RunContext of(String system, Conditions conditions) {
+    return new RunContext(system, conditions, List.of(), Map.of(), List.of());
+  }
+
   public static RunContext of(String system, History history, List<CheckResult> results) {
-    List<Finding> violations =
-        results.stream().flatMap(result -> result.violations().stream().limit(1)).toList();
-    int end =
-        violations.stream()
-            .mapToInt(each -> each.events().stream().max(Integer::compare).orElse(history.size()))
-            .max()
-            .orElse(-1);
+    Map<String, Extent> extents = Extent.byChecker(history, results);
     DiskLosses losses = DiskLosses.beforeViolation(history, results);
     List<String> fileSystems =
         losses.needsPosix()
@@ -40,12 +56,9 @@ public record RunContext(
     return new RunContext(
         system,
         Conditions.of(history, results),
-        FaultWindows.of(history).windows().stream()
-            .filter(fault ->
-                fault.effect() == FaultWindow.Effect.EFFECTIVE && fault.startEvent() <= end)
-            .map(FaultWindow::id)
-            .toList(),
-        losses.losses().isEmpty() ? List.of() : fileSystems);
+        losses.losses().isEmpty() ? List.of() : fileSystems,
+        extents,
+        extents.isEmpty() ? List.of() : PowerFailure.allIn(FaultWindows.of(history)));
   }
 
   /** Returns the identifier that accepts each of the run's {@code symptoms}, if one does. */
@@ -55,7 +68,10 @@ public record RunContext(
         .forEach((harm, group) -> {
           Optional<String> id =
               new Signature(system, harm, conditions)
-                  .acceptedAs(acceptedIds).stream().map(Signature::id).findFirst();
+                  .acceptedAs(acceptedIds).stream()
+                      .map(Signature::id)
+                      .findFirst()
+                      .or(() -> harm.acceptedAs(group, acceptedIds));
           group.forEach(symptom ->
               id.or(() -> symptom.acceptedAs(acceptedIds))
                   .ifPresent(found -> accepted.put(symptom, found)));

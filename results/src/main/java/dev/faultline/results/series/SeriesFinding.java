@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * A finding, as one night reports it.
  *
- * @param acceptingId the identifier that accepts it; a higher rate has one of its own
+ * @param acceptingId the identifier that accepts it; a higher rate has one of its own, and an
+ *     accepted finding may have one of an earlier release
  * @param reason explains the status
  * @param rates for the latest nights, this one last
  * @param failures those of this night, the best example first
@@ -19,6 +20,7 @@ import java.util.Optional;
 public record SeriesFinding(
     Status status,
     Signature signature,
+    String title,
     String acceptingId,
     String reason,
     List<Rate> rates,
@@ -78,9 +80,13 @@ public record SeriesFinding(
         .toList();
   }
 
-  /** Returns its best failure, preferably one that is stored in the directory {@code night}. */
+  /**
+   * Returns its best failure: one with the fewest faults, and of those preferably one that is
+   * stored in the directory {@code night}.
+   */
   public Optional<Failure> example(Path night) {
     return failures.stream()
+        .filter(each -> each.kinds().equals(failures.getFirst().kinds()))
         .filter(each -> each.directoryIn(night).isPresent())
         .findFirst()
         .or(() -> failures.stream().findFirst());
@@ -128,7 +134,7 @@ public record SeriesFinding(
     return "%s: # %s%s"
         .formatted(
             acceptingId,
-            acceptingId.equals(signature.id()) ? "" : "more often: ",
-            signature.title().replaceAll("\\s+", " "));
+            acceptingId.equals(signature.id()) ? "" : "worse: ",
+            title.replaceAll("\\s+", " "));
   }
 }

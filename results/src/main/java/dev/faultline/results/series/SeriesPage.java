@@ -109,6 +109,7 @@ final class SeriesPage {
     if (!accepted.isEmpty() || !unused.isEmpty()) {
       page.open("details").leaf("summary", NumberText.count(accepted.size(), "accepted finding"));
       accepted.forEach(this::addFinding);
+      report.renamings().forEach(page::note);
       if (!unused.isEmpty()) {
         page.note("Accepted, but not seen lately: " + String.join(", ", unused));
       }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The result of a night of a hunt or a campaign, for the terminal and for CI servers.
@@ -113,7 +114,7 @@ public record SeriesReport(
     boolean hasSeveral =
         assessment.findings().stream()
             .anyMatch(each -> !each.signature().system().equals(finding.signature().system()));
-    return (hasSeveral ? finding.signature().system() + ": " : "") + finding.signature().title();
+    return (hasSeveral ? finding.signature().system() + ": " : "") + finding.title();
   }
 
   private String render(ScreenStyle style, Path acceptedFile, int items, boolean withHeadlines) {
@@ -134,6 +135,7 @@ public record SeriesReport(
         screen.text(note.getKey(), note.getValue());
       }
     }
+    renamings().forEach(text -> screen.text("accepted", text));
     screen.text("…", items < listed().size() + notes.size() ? "the report has more" : "");
     screen.text("baseline", describeBaseline());
     if (!assessment.openFindings().isEmpty()) {
@@ -149,9 +151,20 @@ public record SeriesReport(
     return screen.endWith("report", ShellCommand.portablePath(page));
   }
 
-  /** Returns a test case for each finding. */
-  public List<TestCase> testCases() {
+  /** Names the current identifier of each finding that only one of an earlier release accepts. */
+  List<String> renamings() {
     return assessment.findings().stream()
+        .filter(each -> each.status() == Status.ACCEPTED)
+        .filter(each -> !each.acceptingId().equals(each.signature().id()))
+        .map(each ->
+            "%s is now %s %s".formatted(each.acceptingId(), each.signature().id(), title(each)))
+        .toList();
+  }
+
+  /** Returns a test case for each finding whose status {@code isIncluded}. */
+  public List<TestCase> testCases(Predicate<Status> isIncluded) {
+    return assessment.findings().stream()
+        .filter(finding -> isIncluded.test(finding.status()))
         .map(finding ->
             new TestCase(
                 "faultline." + name + ".findings",

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Identifies a finding: its harm, and the conditions that all of its failures had.
+ * Identifies a finding: its harm, and the conditions that it needs.
  *
  * @param system the name of the system, without a version
  */
@@ -13,29 +13,36 @@ public record Signature(String system, Harm harm, Conditions needs) {
   public String id() {
     return harm.comparesAnswers()
         ? harm.key()
-        : Identity.identifier(system, harm.key(), String.join(",", needs.names()));
+        : FindingIds.of(system, harm.key(), String.join(",", needs.names()));
   }
 
-  /** Returns a text such as {@code Lost or stale data after kill}. */
-  public String title() {
-    return harm.title()
-        + (needs.equals(Conditions.NONE)
-            ? ""
-            : (harm.namesCause() ? ", after " : " after ") + needs.describe());
+  /**
+   * Returns a text such as {@code Lost or stale data after kill}.
+   *
+   * @param isReplayed whether replays have shown that it needs its conditions
+   */
+  public String title(boolean isReplayed) {
+    String link = isReplayed ? (harm.namesCause() ? ", after " : " after ") : ", seen with ";
+    return harm.title() + (needs.equals(Conditions.NONE) ? "" : link + needs.describe());
   }
 
-  boolean hasSameHarm(Signature other) {
+  public boolean hasSameHarm(Signature other) {
     return system.equals(other.system) && harm.equals(other.harm);
   }
 
   /** Returns whether this finding can have caused a failure with the signature {@code other}. */
-  boolean explains(Signature other) {
+  public boolean explains(Signature other) {
     return system.equals(other.system)
         && other.harm.possibleCauses().contains(harm)
         && other.needs.includes(needs);
   }
 
-  Signature with(Conditions otherNeeds) {
+  /** Returns whether this finding can have caused all failures of {@code other}, and more. */
+  public boolean hides(Signature other) {
+    return hasSameHarm(other) && needs.kinds().isWeakerThan(other.needs.kinds());
+  }
+
+  public Signature with(Conditions otherNeeds) {
     return new Signature(system, harm, otherNeeds);
   }
 
@@ -43,7 +50,7 @@ public record Signature(String system, Harm harm, Conditions needs) {
    * Returns the accepted findings that explain this signature. An identifier contains its
    * conditions, so this works without the earlier nights.
    */
-  List<Signature> acceptedAs(Set<String> acceptedIds) {
+  public List<Signature> acceptedAs(Set<String> acceptedIds) {
     return acceptedIds.isEmpty()
         ? List.of()
         : needs.subsets().stream()

@@ -2,9 +2,10 @@
  * The findings of a series, which is a hunt or a campaign that is repeated, usually every night.
  *
  * <p>A night collects {@link dev.faultline.results.series.Observations}. An {@link
- * dev.faultline.results.series.Assessment} groups their failures by harm and conditions, compares
- * them with the {@link dev.faultline.results.series.Ledger} of the earlier nights, and yields the
- * next ledger. It is a pure function, so shards and resumed nights only add up their observations.
+ * dev.faultline.results.series.Assessment} groups their failures as experiments have named them,
+ * compares them with the {@link dev.faultline.results.series.Ledger} of the earlier nights, and
+ * yields the next ledger. It is a pure function, so shards and resumed nights only add up their
+ * observations.
  *
  * <p>Tested by {@code AssessmentTest} and {@code GeneratedWeeksIT}.
  */

@@ -91,7 +91,7 @@ class CampaignReportsTest {
     CampaignReports.write(comparison);
 
     assertThat(Files.readString(kept.junitXml()))
-        .contains("tests=\"2\" failures=\"0\" errors=\"0\" skipped=\"1\"")
+        .contains("tests=\"3\" failures=\"0\" errors=\"0\" skipped=\"2\"")
         .contains("<skipped message=\"accepted (until 4.2 is out): k1: ");
     assertThat(Files.readString(kept.html()))
         .contains("class=\"accepted\"", "2 accepted findings", "accepted: until 4.2 is out")

@@ -3,6 +3,7 @@ package dev.faultline.results.campaign;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +65,13 @@ public final class Campaigns {
   public static CampaignComparison compare(StoredCampaign current, List<StoredCampaign> earlier) {
     try {
       return new CampaignComparison(
-          current, earlier, CampaignSeries.ledger(earlier, current.campaign()));
+          current,
+          earlier,
+          new Assessment(
+              CampaignSeries.ledger(earlier, current.campaign()),
+              CampaignSeries.night(current.campaign()),
+              CampaignSeries.observations(current),
+              current.campaign().accepted()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -57,21 +57,24 @@ class IdentityTest {
   }
 
   @Test
-  void aFormerNameAcceptsOnlyTheFindingsThatHadIt() {
+  void aFormerNameAcceptsItsHarmButNoOther() {
     FindingKind stale = new FindingKind("linearizable", "stale-read");
     RunOutcome renamed =
         Campaigns.broken(new FindingKind("linearizable", "lost-write", "stale-read"));
     RunOutcome lost = Campaigns.broken(new FindingKind("linearizable", "lost-write"));
+    RunOutcome garbage = Campaigns.broken(new FindingKind("linearizable", "garbage-read"));
 
     var one = Campaigns.compare(Campaigns.accepting(Campaigns.night(0, renamed), stale), List.of());
     assertThat(one.assessment().findings())
         .singleElement()
         .matches(finding -> !finding.status().isOpen());
     assertThat(one.broadAcceptances()).hasSize(1);
-    var both =
-        Campaigns.compare(Campaigns.accepting(Campaigns.night(0, renamed, lost), stale), List.of());
-    assertThat(both.assessment().findings())
+    var all =
+        Campaigns.compare(
+            Campaigns.accepting(Campaigns.night(0, renamed, lost, garbage), stale), List.of());
+    assertThat(all.assessment().openFindings())
         .singleElement()
-        .matches(finding -> finding.status().isOpen());
+        .matches(finding -> finding.title().startsWith("Data that nobody wrote"));
+    assertThat(all.assessment().findings()).hasSize(2);
   }
 }

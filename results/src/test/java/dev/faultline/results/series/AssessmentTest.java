@@ -3,12 +3,13 @@ package dev.faultline.results.series;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.FindingKinds;
+import dev.faultline.results.explain.Tally;
+import dev.faultline.results.series.FixEvidence.Retests;
 import dev.faultline.results.series.SeriesFinding.Status;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -17,8 +18,6 @@ import org.junit.jupiter.api.Test;
 
 class AssessmentTest {
   private static final String LOST = "linearizable: lost-write";
-  private static final Retests FAILING = new Retests(20, new Rate(20, 20), 0, true);
-  private static final Retests PASSING = new Retests(30, new Rate(0, 30), 30, false);
 
   private final Map<String, String> accepted = new TreeMap<>();
   private Ledger ledger = Ledger.EMPTY;
@@ -26,12 +25,12 @@ class AssessmentTest {
   private List<SeriesFinding> findings = List.of();
 
   @Test
-  void symptomsOfOneHarmAreOneFindingThatNeedsTheirCommonFaults() {
+  void withoutReplaysSymptomsOfOneHarmAreOneFindingWithTheirCommonFaults() {
     runs(1, 5, "kill,pause", LOST);
     runs(1, 5, "kill,network", "serializable: incompatible-order", "serializable: G0");
 
     assertThat(endNight("a")).containsExactly(Status.NEW);
-    assertThat(findings.getFirst().signature().title()).isEqualTo("Lost or stale data after kill");
+    assertThat(findings.getFirst().title()).isEqualTo("Lost or stale data, seen with kill");
     assertThat(findings.getFirst().signature().id()).as("users store it").isEqualTo("F-b1d2d202");
   }
 
@@ -102,45 +101,64 @@ class AssessmentTest {
   }
 
   @Test
-  void aFixNeedsAChangedBuildAndEnoughPassesInARow() {
-    runs(5, 5, "kill", LOST);
-    endNight("a");
+  void replaysNameAFindingWhateverFaultsItsRunsShared() {
+    runs(5, 5, "kill,pause", LOST);
+    prove("kill");
 
-    assertThat(retest("a", FAILING)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("b", PASSING)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("b", FAILING)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("c", PASSING)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("d", PASSING)).isEqualTo(Status.FIXED);
+    assertThat(endNight("a")).containsExactly(Status.NEW);
+    assertThat(findings.getFirst().title()).isEqualTo("Lost or stale data after kill");
+    assertThat(findings.getFirst().failures().getFirst().kinds().names()).containsExactly("kill");
   }
 
   @Test
-  void passesFixNothingWithTheSameBuildOrAnUnknownRate() {
+  void aFailureVoidsThePassesButNotTheOldFailureRate() {
     runs(5, 5, "kill", LOST);
     endNight("a");
-    Retests many = new Retests(5_000, Rate.NONE, 5_000, false);
+    Tally old = new Tally(5, 5, 0, 0, new TreeMap<>());
+    Tally passes = new Tally(9, 0, 9, 0, new TreeMap<>());
+    FixProgress progress = new FixProgress(old, 5, passes, Map.of(), Map.of(), 1);
+    assertThat(retest("b", new Retests(progress, false, ""))).isEqualTo(Status.NOT_SEEN);
+    runs(0, 5, "kill");
+    endNight("c");
+    assertThat(ledger.entries().getFirst().fix().retests().progress()).isEqualTo(progress);
 
-    assertThat(retest("b", many)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("a", FAILING)).isEqualTo(Status.NOT_SEEN);
-    assertThat(retest("a", many)).isEqualTo(Status.NOT_SEEN);
+    runs(1, 5, "kill", LOST);
+    endNight("d");
+
+    FixProgress after = ledger.entries().getFirst().fix().retests().progress();
+    assertThat(after.oldBuild()).isEqualTo(old);
+    assertThat(after.newBuild()).isEqualTo(Tally.EMPTY);
+    assertThat(retest("e", new Retests(progress, true, ""))).isEqualTo(Status.FIXED);
+    runs(0, 5, "kill");
+    assertThat(endNight("f")).isEmpty();
   }
 
   @Test
-  void aKnownLossAfterPowerLossesIsReplayedWithKillsOnANewBuild() {
-    runs(2, 5, "kill,power-loss", LOST);
+  void anOpenFindingStaysVisibleWithoutItsConfiguration() {
+    runs(5, 5, "kill", LOST);
     endNight("a");
-    runs(2, 5, "kill,power-loss", LOST);
 
-    assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, _ -> true)
-                .nextReplay()
-                .orElseThrow()
-                .leftOut()
-                .names())
-        .containsExactly("power-loss");
-    assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "a"), tonight, _ -> true)
-                .nextReplay())
-        .isEmpty();
+    for (int night = 0; night < 2 * Ledger.MAX_NIGHTS; night++) {
+      runs(0, 5, "pause");
+      assertThat(endNight("b" + night)).containsExactly(Status.NOT_SEEN);
+    }
+  }
+
+  @Test
+  void moreViolationsAreWorseAlthoughEveryRunFailedBefore() {
+    runs(5, 5, "kill", LOST);
+    endNight("a");
+    acceptAll();
+
+    runs(5, 5, "kill", LOST);
+    tonight.addWorse(findings.getFirst().signature(), "rose");
+    assertThat(endNight("b")).containsExactly(Status.WORSE);
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("a");
+
+    acceptAll();
+    runs(5, 5, "kill", LOST);
+    assertThat(endNight("c")).containsExactly(Status.ACCEPTED);
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("c");
   }
 
   @Test
@@ -171,31 +189,6 @@ class AssessmentTest {
         .containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
     nightWithPauses("f", /* needsPause= */ true);
     assertThat(findings.getFirst().reason()).contains("not seen in");
-  }
-
-  @Test
-  void aFaultThatHasAlwaysHelpedTheKnownBugIsNoNewFinding() {
-    nightWithPauses("a", /* needsPause= */ true);
-    acceptAll();
-
-    assertThat(nightWithPauses("b", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
-    assertThat(nightWithPauses("c", /* needsPause= */ true)).containsExactly(Status.ACCEPTED);
-  }
-
-  @Test
-  void aNewFindingIsReplayedWithoutItsOnlyFaultBeforeKnownOnes() {
-    runs(2, 5, "kill", LOST);
-    endNight("a");
-    runs(5, 5, "kill,network", LOST);
-    runs(1, 5, "pause", LOST);
-
-    assertThat(
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", "b"), tonight, _ -> true)
-                .nextReplay()
-                .orElseThrow()
-                .leftOut()
-                .names())
-        .containsExactly("pause");
   }
 
   @Test
@@ -230,43 +223,48 @@ class AssessmentTest {
   }
 
   @Test
-  void aBugThatNeedsFewerFaultsNeitherConfirmsNorFixesAFinding() {
+  void aBugThatNeedsFewerFaultsMayHideAFinding() {
     runs(2, 5, "kill,pause", LOST);
     endNight("a");
-    runs(2, 5, "kill,pause", LOST);
-    retest("a", FAILING);
     acceptAll();
-    tonight.addRetest(findings.getFirst().signature(), PASSING.plus(PASSING));
     runs(2, 5, "kill,pause", LOST);
     runs(2, 5, "kill", LOST);
+
     assertThat(endNight("b")).containsExactly(Status.WORSE, Status.NOT_SEEN);
     assertThat(findings.getLast().reason()).contains("F-b1d2d202 may be hiding it");
-    runs(0, 5, "kill");
-    runs(2, 5, "kill,pause", LOST);
-    assertThat(endNight("c")).containsExactly(Status.NOT_SEEN, Status.ACCEPTED);
   }
 
   private List<Status> nightWithPauses(String build, boolean needsPause) {
     runs(2, 10, "kill", LOST);
     runs(2, 10, "kill,pause", LOST);
-    Stream.generate(() ->
-            new FollowUpPlan(ledger, new Night(Instant.MAX, "", build), tonight, _ -> true)
-                .nextComparison())
-        .takeWhile(Optional::isPresent)
-        .map(Optional::orElseThrow)
-        .forEach(each -> tonight.replace(each, each.after(true, !needsPause, needsPause)));
+    if (needsPause) {
+      prove("kill", "pause");
+    } else {
+      tonight.addRefuted(findings.getFirst().signature().with(Conditions.of("kill", "pause")));
+    }
     return endNight(build);
+  }
+
+  /** Adds the replay of a failure that experiments have shown to need {@code faults}. */
+  private void prove(String... faults) {
+    Failure.allIn(
+            RunContext.of("kv", Conditions.of(faults)),
+            List.of(symptom(LOST)),
+            "",
+            0,
+            tonight.failures().getLast().reproducer(),
+            "")
+        .forEach(each -> tonight.add(each.shownBy(Failure.Basis.PROVEN)));
   }
 
   private Status retest(String build, Retests result) {
     runs(0, 5, "kill");
-    tonight.addRetest(findings.getFirst().signature(), result);
+    tonight.addRetests(findings.getFirst().signature(), result, 1);
     return endNight(build).getFirst();
   }
 
   private void runs(int failing, int all, String faults, String... kinds) {
-    RunContext context =
-        new RunContext("kv", new Conditions(List.of(faults.split(","))), List.of(), List.of());
+    RunContext context = RunContext.of("kv", Conditions.of(faults.split(",")));
     for (int run = 0; run < all; run++) {
       tonight.addRun(faults, faults);
       if (run < failing) {

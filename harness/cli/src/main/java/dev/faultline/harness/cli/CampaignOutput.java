@@ -79,7 +79,9 @@ final class CampaignOutput {
     long maxBytes = parseKeepSizeBytes();
     OldRunCleaner cleaner =
         new OldRunCleaner(
-            comparison, CampaignDirectory.earlierCampaigns(comparison.current().campaign(), out));
+            comparison,
+            CampaignDirectory.earlierCampaigns(
+                comparison.current().campaign(), out, Integer.MAX_VALUE, _ -> {}));
     OldRunCleaner.Result deleted =
         cleaner.delete(keep == null ? Integer.MAX_VALUE : keep, maxBytes);
     if (deleted.runs() > 0) {

@@ -1,20 +1,23 @@
 package dev.faultline.harness.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.faultline.checkers.Times;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.FixCheck;
 import dev.faultline.harness.confirm.NewBuild;
 import dev.faultline.harness.run.Workers;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.series.HuntOptions;
-import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.explain.Tally;
+import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -93,8 +96,7 @@ final class ConfirmCommand extends FaultlineCommand {
   @Option(
       names = "--old-program",
       paramLabel = "FILE",
-      description =
-          "Executable or jar of the old build, if the run's program was rebuilt in place.")
+      description = "Executable or jar of the old build, if the run has not kept it.")
   @Nullable String oldProgram;
 
   @Option(
@@ -119,7 +121,9 @@ final class ConfirmCommand extends FaultlineCommand {
   @Option(names = "--json", description = "Print the result as one JSON object.")
   boolean json;
 
-  private long lastProgressNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime();
+  private long lastProgressNanos = startNanos;
+  private int finishedRuns;
 
   /**
    * The JSON output.
@@ -161,15 +165,17 @@ final class ConfirmCommand extends FaultlineCommand {
       FixCheck.Result result =
           check.execute(runs, workers, stopSignal, soFar -> showProgress(soFar, output));
       FailureRates rates = result.rates();
+      Optional<RunDirectory> failure = result.failure().map(RunReport::directory);
       print(
           json
-              ? renderJson(rates, result.kind(), result.failure())
-              : renderScreen(rates, result.failure(), check.original().directory(), output));
+              ? renderJson(rates, result.kind(), failure)
+              : renderScreen(rates, failure, check.original().directory(), output));
       return rates.exitCode().status();
     }
   }
 
   private void showProgress(FailureRates rates, RunOutput output) {
+    finishedRuns++;
     if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
       lastProgressNanos = System.nanoTime();
       output.printLine("  " + rates.describe());
@@ -197,7 +203,7 @@ final class ConfirmCommand extends FaultlineCommand {
             (kind, count) -> screen.text("", count + " × " + FindingKinds.parse(kind).title()));
   }
 
-  private static String renderScreen(
+  private String renderScreen(
       FailureRates rates,
       Optional<RunDirectory> failingRun,
       RunDirectory originalRun,
@@ -209,7 +215,14 @@ final class ConfirmCommand extends FaultlineCommand {
     screen.text("new build", rates.newBuild().describe());
     listViolations(rates.newBuild(), screen);
     rates.describeInconclusiveRuns().forEach(line -> screen.text("", line));
-    if (rates.exitCode() == ExitCode.VALID) {
+    if (rates.missingRuns() > 0) {
+      long nanos =
+          (System.nanoTime() - startNanos) / Math.max(1, finishedRuns) * rates.missingRuns();
+      screen.text(
+          "needs",
+          "about %s more, or %s; the next command continues here"
+              .formatted(NumberText.count(rates.missingRuns(), "run"), Times.duration(nanos)));
+    } else if (rates.exitCode() == ExitCode.VALID) {
       screen.text("next", "hunt the new build, in case other scenarios still fail");
     }
     return screen.endWith(

@@ -1,6 +1,7 @@
 package dev.faultline.harness.confirm;
 
 import dev.faultline.checkers.Cause;
+import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
@@ -17,6 +18,7 @@ import dev.faultline.harness.vary.Variation;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
+import dev.faultline.results.series.FixProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,9 +32,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -52,6 +56,7 @@ public final class Confirmation {
   private static final Duration THOROUGH_TIME = Duration.ofMinutes(2);
 
   private final FindingKind finding;
+  private final Predicate<List<CheckResult>> isOfOthers;
   private final NearbyRuns nearbyRuns;
   private final ExperimentRunner runner;
   private final Evidence evidence;
@@ -63,44 +68,51 @@ public final class Confirmation {
   private Optional<RunOutcome> unknownExample = Optional.empty();
 
   private final Set<FindingKind> oldKinds = new LinkedHashSet<>();
+  private final Map<String, Integer> runsBySource;
   private List<Retest> retests = List.of();
+  private Duration thoroughTime = THOROUGH_TIME;
   private Optional<Retest> failedRetest = Optional.empty();
 
   /**
    * Creates a confirmation.
    *
+   * @param isOfOthers whether all violations in the results of a run belong to other findings
+   * @param earlier the runs that have been made before
    * @param out the directory in which a failing run of the new build is stored; may be empty only
    *     if the runs are simulated
    * @param stopSignal abandons the run in progress, and ends the confirmation, when it completes
    */
   public Confirmation(
       FindingKind finding,
+      Predicate<List<CheckResult>> isOfOthers,
       NearbyRuns nearbyRuns,
+      FixProgress earlier,
       Optional<Path> out,
       Workers workers,
       CompletableFuture<?> stopSignal) {
     this.finding = finding;
+    this.isOfOthers = isOfOthers;
     this.nearbyRuns = nearbyRuns;
     this.runner = new ExperimentRunner(out, workers, stopSignal);
-    this.evidence = new Evidence(finding, nearbyRuns.plan());
+    this.evidence = new Evidence(finding, isOfOthers, nearbyRuns, earlier);
+    this.runsBySource = new TreeMap<>(earlier.runsBySource());
+    earlier.oldBuild().violations().keySet().forEach(it -> oldKinds.add(FindingKinds.parse(it)));
   }
 
-  /**
-   * Returns whether a variation of a failure, which the faults {@code trigger} preceded, counts
-   * towards its fix.
-   */
-  public static boolean isPass(RunOutcome variation, FindingKind finding, List<String> trigger) {
-    Evidence evidence = new Evidence(finding, variation.candidate().plan());
-    evidence.addTrigger(trigger);
-    evidence.add(variation, /* isNewBuild= */ true);
-    FailureRates rates = evidence.rates(/* hasOldBuild= */ false);
-    return rates.newBuild().passed() > 0 && rates.obstacle().isEmpty();
-  }
-
-  /** Adds the original failure, whose faults must take effect. It does not count as a run. */
+  /** Adds the original failure, whose work must be done again. It does not count as a run. */
   public void addOriginal(RunOutcome original) {
-    evidence.addTrigger(original);
+    evidence.addOldWork(original);
     oldKinds.addAll(FindingKinds.allIn(original.results()));
+  }
+
+  /** Omits the runs that are not required. */
+  void hurry() {
+    thoroughTime = Duration.ZERO;
+  }
+
+  /** Returns what a later confirmation continues with, given the result of {@link #compare}. */
+  FixProgress progress(FailureRates rates) {
+    return evidence.progress(rates, runsBySource);
   }
 
   /** Lets these runs count against the fix too. */
@@ -117,20 +129,20 @@ public final class Confirmation {
    * Runs both builds until the evidence suffices or a limit is reached.
    *
    * @param oldOptions the options of the old build; empty if it is not available
-   * @param newOptions the options of the new build
+   * @param newOptions the options of the new build; empty to measure only the old one
    * @param maxRuns the maximum number of runs of each build
    * @param progress receives the rates after each run
    */
   public FailureRates compare(
       Optional<GivenOptions> oldOptions,
-      GivenOptions newOptions,
+      Optional<GivenOptions> newOptions,
       int maxRuns,
       Consumer<FailureRates> progress)
       throws IOException, EnvironmentException {
     AlternatingBuilds experiment =
         new AlternatingBuilds(
-            oldOptions.map(options -> new Build(variations(options), false)),
-            new Build(variations(newOptions), true),
+            oldOptions.map(options -> new Build(FixProgress.OLD_BUILD, variations(options))),
+            newOptions.map(options -> new Build("new build", variations(options))),
             maxRuns,
             progress);
     runner.run(experiment);
@@ -185,18 +197,23 @@ public final class Confirmation {
   private final class Build implements Variation {
     private final IntFunction<Candidate> candidates;
     private final boolean isNewBuild;
+    private final String name;
+    private final int earlierRuns;
     private int finishedRuns;
 
-    Build(IntFunction<Candidate> candidates, boolean isNewBuild) {
+    Build(String name, IntFunction<Candidate> candidates) {
+      this.name = name;
       this.candidates = candidates;
-      this.isNewBuild = isNewBuild;
+      this.isNewBuild = !name.equals(FixProgress.OLD_BUILD);
+      this.earlierRuns = runsBySource.getOrDefault(name, 0);
     }
 
     @Override
-    public Candidate run(int number) {
+    public Candidate run(int ownNumber) {
+      int number = earlierRuns + ownNumber;
       Candidate candidate = candidates.apply(number);
       return isNewBuild
-          ? evidence.retargetFailpoints(
+          ? evidence.adaptToNewBuild(
               candidate, nearbyRuns.scenario().seed().fork("sites " + number).random())
           : candidate;
     }
@@ -205,7 +222,7 @@ public final class Confirmation {
   /** Alternates between the new build and its control, the old build. */
   private final class AlternatingBuilds implements Experiment<Build> {
     private final Optional<Build> oldBuild;
-    private final Build newBuild;
+    private final Optional<Build> newBuild;
     private final Map<Build, Retest> retestsByBuild = new LinkedHashMap<>();
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
@@ -213,13 +230,19 @@ public final class Confirmation {
     private volatile FailureRates rates;
 
     AlternatingBuilds(
-        Optional<Build> oldBuild, Build newBuild, int maxRuns, Consumer<FailureRates> progress) {
+        Optional<Build> oldBuild,
+        Optional<Build> newBuild,
+        int maxRuns,
+        Consumer<FailureRates> progress) {
       this.oldBuild = oldBuild;
       this.newBuild = newBuild;
       this.maxRuns = maxRuns;
       this.progress = progress;
       this.rates = evidence.rates(oldBuild.isPresent());
-      retests.forEach(retest -> retestsByBuild.put(new Build(retest.candidates(), true), retest));
+      for (Retest retest : retests) {
+        String name = retestsByBuild.size() + " " + retest.description();
+        retestsByBuild.put(new Build(name, retest.candidates()), retest);
+      }
     }
 
     @Override
@@ -240,9 +263,11 @@ public final class Confirmation {
 
     @Override
     public int minRemainingRuns() {
-      return rates.isRefuted()
-          ? 0
-          : Math.max(0, Math.min(maxRuns, rates.requiredPasses()) - newBuild.finishedRuns);
+      return rates.isRefuted() ? 0 : Math.min(maxRuns - newRuns(), rates.missingRuns());
+    }
+
+    private int newRuns() {
+      return newBuild.map(build -> build.finishedRuns).orElse(0);
     }
 
     private Optional<Build> nextAfter(List<Build> planned) {
@@ -255,12 +280,14 @@ public final class Confirmation {
 
       return Stream.concat(
               retestsByBuild.entrySet().stream()
-                  .filter(entry -> runs.applyAsInt(entry.getKey()) < runsOf(entry.getValue()))
+                  .filter(entry ->
+                      entry.getKey().earlierRuns + runs.applyAsInt(entry.getKey())
+                          < runsOf(entry.getValue()))
                   .map(Map.Entry::getKey),
-              Stream.concat(Stream.of(newBuild), oldBuild.stream())
+              Stream.concat(newBuild.stream(), oldBuild.stream())
                   .filter(build -> needsRuns(build) || deservesExtraRuns(build, limit)))
           .filter(build -> runs.applyAsInt(build) < limit)
-          .min(Comparator.comparingInt(runs));
+          .min(Comparator.comparingInt(build -> build.earlierRuns + runs.applyAsInt(build)));
     }
 
     private int runsOf(Retest retest) {
@@ -279,23 +306,23 @@ public final class Confirmation {
     /** Extra runs of the old build wait until the new one has had those that it needs. */
     private boolean deservesExtraRuns(Build build, int limit) {
       return hasThoroughTime()
-          && (build.isNewBuild || newBuild.finishedRuns >= limit || !rates.needsNewRuns())
+          && (build.isNewBuild || newRuns() >= limit || !rates.needsNewRuns())
           && rates.benefitsFromRuns(build.isNewBuild);
     }
 
     private boolean hasThoroughTime() {
-      return System.nanoTime() - startNanos < THOROUGH_TIME.toNanos();
+      return System.nanoTime() - startNanos < thoroughTime.toNanos();
     }
 
     /** The old build makes no retests, so only the finding itself can be blamed on the new one. */
     private boolean counts(Build build, RunOutcome outcome) {
       Retest retest = retestsByBuild.get(build);
-      return retest == null || (!retest.hasOtherWorkload() && finding.isIn(outcome.results()));
+      return retest == null || (!retest.hasOtherWorkload() && evidence.showsFinding(outcome));
     }
 
     /** Any other failure of a retest prevents a confirmation, unless the old build has it too. */
     private boolean raisesDoubt(Build build, RunOutcome outcome) {
-      return outcome.verdict() instanceof Verdict.Invalid
+      return (outcome.verdict() instanceof Verdict.Invalid && !isOfOthers.test(outcome.results()))
           ? Objects.requireNonNull(retestsByBuild.get(build)).hasOtherWorkload()
               || !oldKinds.containsAll(FindingKinds.allIn(outcome.results()))
           : RunProperties.of(outcome.results()).has(Cause.UNAVAILABLE);
@@ -312,6 +339,7 @@ public final class Confirmation {
             && !RunProperties.of(outcome.results()).isReplaceable();
       }
       return build.isNewBuild
+          && !isOfOthers.test(outcome.results())
           && FindingKinds.allIn(outcome.results()).stream()
               .anyMatch(kind -> !rates.newBuild().violations().containsKey(kind.toString()));
     }
@@ -370,6 +398,7 @@ public final class Confirmation {
 
     private void updateRatesAndReportProgress(Build finished) {
       finished.finishedRuns++;
+      runsBySource.merge(finished.name, 1, Integer::sum);
       rates = evidence.rates(oldBuild.isPresent());
       progress.accept(rates);
     }

@@ -8,14 +8,16 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaAnomaly;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.simulation.sites.SiteReach;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
-import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -23,17 +25,24 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.SeriesEvidence;
-import dev.faultline.results.series.FixEvidence;
+import dev.faultline.results.explain.Tally;
+import dev.faultline.results.series.FixProgress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,19 +50,25 @@ import java.util.stream.Stream;
  *
  * <p>The <em>trigger</em> of a failure is the set of planned faults that took effect before it. A
  * VALID run is a pass only if the whole trigger of some failure of the old build took effect in it.
- * Later runs can reveal smaller triggers and moved call sites, so all runs are counted anew each
- * time.
+ * The run must also do the <em>work</em> after which the old build failed, which is its mean number
+ * of successful operations before the violation. Later runs can reveal smaller triggers and moved
+ * call sites, so all runs are counted anew each time.
  */
 final class Evidence {
+  private static final double STRETCH_MARGIN = 1.25;
+  private static final double MAX_STRETCH = 200;
 
   /**
    * A run without its history.
    *
+   * @param work its successful operations
    * @param effectiveSteps the steps that took effect
    * @param missedFaults the properties of faults that did not, if only they made the run UNKNOWN
    */
   private record ObservedRun(
       Verdict verdict,
+      boolean hasFailed,
+      long work,
       List<FindingKind> kinds,
       List<FaultStep> effectiveSteps,
       List<String> missedFaults) {}
@@ -67,7 +82,16 @@ final class Evidence {
   private record Trigger(List<String> steps, List<String> unusedFaults) {}
 
   private final FindingKind finding;
+  private final Predicate<List<CheckResult>> isOfOthers;
   private final FaultPlan plan;
+  private final Duration duration;
+  private final FixProgress earlier;
+  private final LongSummaryStatistics oldWork = new LongSummaryStatistics();
+
+  /** The successful operations of the new build's runs, scaled to the original duration. */
+  private final DoubleSummaryStatistics newWork = new DoubleSummaryStatistics();
+
+  private double stretch;
   private final MovedSites sites = new MovedSites();
   private final WrittenFiles files = new WrittenFiles();
 
@@ -79,22 +103,53 @@ final class Evidence {
   private SeriesEvidence newEvidence = SeriesEvidence.NONE;
   private Optional<String> misbehavior = Optional.empty();
 
-  Evidence(FindingKind finding, FaultPlan plan) {
+  /**
+   * Continues the test whose runs so far are {@code earlier}.
+   *
+   * @param isOfOthers whether all violations in the results of a run belong to other findings
+   */
+  Evidence(
+      FindingKind finding,
+      Predicate<List<CheckResult>> isOfOthers,
+      NearbyRuns variations,
+      FixProgress earlier) {
     this.finding = finding;
-    this.plan = plan;
+    this.isOfOthers = isOfOthers;
+    this.plan = variations.plan();
+    this.duration = variations.scenario().load().duration();
+    this.earlier = earlier;
+    this.stretch = earlier.stretch();
   }
 
-  /** Notes the trigger of a run of the old build, if it shows the finding. */
-  void addTrigger(RunOutcome run) {
+  /** Notes what a run of the old build did, and what preceded the finding if it shows that. */
+  void addOldWork(RunOutcome run) {
+    sites.add(run.sites(), /* isNew= */ false);
+    boolean hasFailed = showsFinding(run);
+    if (!run.sites().isEmpty()) {
+      files.addOldRun(run.sites(), hasFailed);
+    }
     Violation.first(
             run.history(),
             run.results().stream().filter(result -> finding.isIn(List.of(result))).toList())
+        .filter(_ -> hasFailed)
         .map(Violation::lastEvent)
-        .ifPresent(event ->
-            triggers.add(
-                new Trigger(
-                    effectiveSteps(run, event).stream().map(FaultStep::id).toList(),
-                    unusedFaults(run, event))));
+        .ifPresent(event -> {
+          oldWork.accept(workUpTo(event, run.history()));
+          triggers.add(
+              new Trigger(
+                  effectiveSteps(run, event).stream().map(FaultStep::id).toList(),
+                  unusedFaults(run, event)));
+        });
+  }
+
+  boolean showsFinding(RunOutcome run) {
+    return finding.isIn(run.results()) && !isOfOthers.test(run.results());
+  }
+
+  private static long workUpTo(int lastEvent, History history) {
+    return IntStream.range(0, Math.min(lastEvent, history.size()))
+        .filter(event -> history.process(event) >= 0 && history.type(event) == EventType.OK)
+        .count();
   }
 
   private static List<String> unusedFaults(RunOutcome run, int latestStartEvent) {
@@ -121,21 +176,23 @@ final class Evidence {
         : List.of();
   }
 
-  /** Notes a trigger by the ids of its faults. Those that are not steps of the plan are ignored. */
-  void addTrigger(List<String> faultIds) {
-    triggers.add(
-        new Trigger(
-            plan.steps().stream().map(FaultStep::id).filter(faultIds::contains).toList(),
-            List.of()));
-  }
-
   void add(RunOutcome run, boolean isNewBuild) {
+    long work = workUpTo(run.history().size(), run.history());
+    // What another known bug has left untouched is evidence, if the run has still done the work.
+    boolean hasOnlyOthers =
+        run.verdict() instanceof Verdict.Invalid && isOfOthers.test(run.results());
     if (!isNewBuild) {
-      addTrigger(run);
-      files.addOldRun(run.sites(), finding.isIn(run.results()));
-    }
-    sites.add(run.sites(), isNewBuild);
-    if (isNewBuild) {
+      addOldWork(run);
+    } else {
+      if (run.verdict() instanceof Verdict.Valid || hasOnlyOthers) {
+        Duration length = run.candidate().scenario().load().duration();
+        newWork.accept((double) work * duration.toNanos() / length.toNanos());
+        if (work < requiredWork() || stretch > 1) {
+          double needed = STRETCH_MARGIN * requiredWork() / Math.max(1, newWork.getAverage());
+          stretch = Math.clamp(needed, 1, MAX_STRETCH);
+        }
+      }
+      sites.add(run.sites(), /* isNew= */ true);
       files.addNewRun(run.sites());
       newEvidence =
           newEvidence.merge(
@@ -149,8 +206,11 @@ final class Evidence {
     (isNewBuild ? newRuns : oldRuns)
         .add(
             new ObservedRun(
-                verdictAbout(finding, run.verdict(), run.results()),
-                FindingKinds.allIn(run.results()),
+                verdictAbout(
+                    finding, hasOnlyOthers ? Verdict.valid() : run.verdict(), run.results()),
+                showsFinding(run),
+                work,
+                hasOnlyOthers ? List.of() : FindingKinds.allIn(run.results()),
                 Stream.concat(
                         effectiveSteps(run, run.history().size()).stream(),
                         run.candidate().plan().steps().stream()
@@ -186,7 +246,7 @@ final class Evidence {
 
   void addInconclusive(String reason, boolean isNewBuild) {
     (isNewBuild ? newRuns : oldRuns)
-        .add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of(), List.of()));
+        .add(new ObservedRun(Verdict.unknown(reason), false, 0, List.of(), List.of(), List.of()));
   }
 
   /**
@@ -221,11 +281,42 @@ final class Evidence {
     return run.candidate().plan().steps().stream().filter(step -> ids.contains(step.id())).toList();
   }
 
-  /** Returns {@code candidate} with its failpoints at the call sites of the new build. */
-  Candidate retargetFailpoints(Candidate candidate, RandomGenerator random) {
-    return candidate.with(
-        new FaultPlan(
-            candidate.plan().steps().stream().map(step -> sites.retarget(step, random)).toList()));
+  private long requiredWork() {
+    return (long) oldWork.getAverage();
+  }
+
+  /**
+   * Returns {@code candidate} with its failpoints at the call sites of the new build, and long
+   * enough for that to do the old build's work. The faults are either delayed together, which keeps
+   * their distances, or spread over the longer run.
+   */
+  Candidate adaptToNewBuild(Candidate candidate, RandomGenerator random) {
+    List<FaultStep> steps =
+        candidate.plan().steps().stream().map(step -> sites.retarget(step, random)).toList();
+    Duration length = candidate.scenario().load().duration();
+    boolean spreads = random.nextBoolean();
+    UnaryOperator<Duration> later =
+        time -> time.plusMillis((long) ((stretch - 1) * (spreads ? time : length).toMillis()));
+    return candidate
+        .with(LoadSettings.DURATION, later.apply(length))
+        .with(new FaultPlan(steps.stream().map(step -> MovedFaults.delayed(step, later)).toList()));
+  }
+
+  /** Returns what a later test continues with. After a failure or an obstacle, no pass counts. */
+  FixProgress progress(FailureRates rates, Map<String, Integer> runsBySource) {
+    Map<String, Integer> passes = new TreeMap<>();
+    rates.passesBySite().forEach((site, count) -> passes.put(site.toString(), count));
+    FixProgress progress =
+        new FixProgress(
+            rates.oldBuild().orElse(earlier.oldBuild()),
+            rates.runsToFifthFailure(),
+            rates.newBuild(),
+            passes,
+            runsBySource,
+            stretch);
+    return rates.isRefuted() || rates.obstacle().isPresent()
+        ? progress.withoutNewBuild()
+        : progress;
   }
 
   /**
@@ -258,11 +349,11 @@ final class Evidence {
 
   /** Counts the runs so far. */
   FailureRates rates(boolean hasOldBuild) {
-    Tally oldTally = Tally.EMPTY;
-    int runsToFifthFailure = 0;
+    Tally oldTally = earlier.oldBuild();
+    int runsToFifthFailure = earlier.runsToFifthFailure();
     for (ObservedRun run : oldRuns) {
       oldTally = tallyWithRun(oldTally, run, verdict(run, step -> true));
-      if (runsToFifthFailure == 0 && oldTally.failed() == FixEvidence.MIN_OLD_FAILURES) {
+      if (runsToFifthFailure == 0 && oldTally.failed() == FailureRates.MIN_OLD_FAILURES) {
         runsToFifthFailure = oldTally.runs();
       }
     }
@@ -270,11 +361,12 @@ final class Evidence {
     movedFailpoints()
         .forEach((id, moved) -> {
           if (triggers.stream().allMatch(trigger -> trigger.steps().contains(id))) {
-            moved.forEach(site -> passesBySite.put(site, 0));
+            moved.forEach(site ->
+                passesBySite.put(site, earlier.passesBySite().getOrDefault(site.toString(), 0)));
           }
         });
     Map<String, List<SitePattern>> successors = newSitesByStepId();
-    Tally newTally = Tally.EMPTY;
+    Tally newTally = earlier.newBuild();
     List<String> reasons = new ArrayList<>();
     for (ObservedRun run : newRuns) {
       Verdict verdict =
@@ -283,6 +375,16 @@ final class Evidence {
               step ->
                   failpointSite(step).stream()
                       .allMatch(successors.getOrDefault(step.id(), List.of())::contains));
+      if (verdict instanceof Verdict.Valid && run.work() < requiredWork()) {
+        String reason =
+            "%d operations succeeded, but the old build failed after %d"
+                .formatted(run.work(), requiredWork());
+        if (stretch < MAX_STRETCH) {
+          reasons.add(reason);
+          continue; // The next runs are longer, so this one says nothing about the build.
+        }
+        verdict = Verdict.unknown(reason);
+      }
       newTally = tallyWithRun(newTally, run, verdict);
       if (verdict instanceof Verdict.Unknown(String reason)) {
         reasons.add(reason);
@@ -293,7 +395,7 @@ final class Evidence {
       }
     }
     return new FailureRates(
-        hasOldBuild ? Optional.of(oldTally) : Optional.empty(),
+        hasOldBuild || runsToFifthFailure > 0 ? Optional.of(oldTally) : Optional.empty(),
         runsToFifthFailure,
         newTally,
         passesBySite,
@@ -301,8 +403,8 @@ final class Evidence {
         misbehavior.or(newEvidence::describeUnshownProperty));
   }
 
-  private Tally tallyWithRun(Tally tally, ObservedRun run, Verdict verdict) {
-    return tally.plus(run.kinds().stream().anyMatch(finding::resembles), verdict, run.kinds());
+  private static Tally tallyWithRun(Tally tally, ObservedRun run, Verdict verdict) {
+    return tally.plus(run.hasFailed(), verdict, run.kinds());
   }
 
   /**

@@ -1,18 +1,12 @@
 package dev.faultline.harness.confirm;
 
-import static dev.faultline.results.series.FixEvidence.IMPROVEMENT_FACTOR;
-import static dev.faultline.results.series.FixEvidence.MIN_OLD_FAILURES;
-import static dev.faultline.results.series.FixEvidence.MIN_OLD_RUNS;
-import static dev.faultline.results.series.FixEvidence.RULE_OF_THREE;
-
-import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.explain.FailureRate;
-import dev.faultline.results.series.FixEvidence;
-import dev.faultline.results.series.Rate;
+import dev.faultline.results.explain.Tally;
+import dev.faultline.results.text.NumberText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,7 +42,14 @@ public record FailureRates(
     List<String> inconclusiveReasons,
     Optional<String> obstacle) {
 
+  static final int MIN_OLD_FAILURES = 5;
   private static final double PASSES_PER_OLD_RUN = 4.11;
+
+  // If time allows, the test continues until it would expose a bug that is ten times rarer.
+  private static final int THOROUGH_OLD_RUNS = 20;
+  private static final int MIN_THOROUGH_PASSES = 60;
+  private static final int IMPROVEMENT_FACTOR = 10;
+  private static final int RULE_OF_THREE = 3;
 
   /** Stricter than usual, because the test is repeated after each run, and for each kind. */
   private static final double REGRESSION_SIGNIFICANCE = 0.01;
@@ -60,16 +61,14 @@ public record FailureRates(
 
   /** Returns the number of runs that the new build must pass, given the old runs so far. */
   int requiredPasses() {
-    return runsToFifthFailure > 0
-        ? (int) Math.ceil(PASSES_PER_OLD_RUN * runsToFifthFailure) - MIN_OLD_FAILURES
-        : thoroughPasses();
+    return runsToFifthFailure > 0 ? passesAfter(runsToFifthFailure) : thoroughPasses();
   }
 
   /** Returns whether a build lacks runs that are not required, but can expose a partial fix. */
   boolean benefitsFromRuns(boolean isNewBuild) {
     return isNewBuild
         ? newBuild.passed() < thoroughPasses() && !hasNoPassesAfterRequiredRuns()
-        : oldBuild.filter(old -> old.runs() < MIN_OLD_RUNS).isPresent();
+        : oldBuild.filter(old -> old.runs() < THOROUGH_OLD_RUNS).isPresent();
   }
 
   /**
@@ -88,8 +87,30 @@ public record FailureRates(
   }
 
   private int thoroughPasses() {
-    return FixEvidence.requiredPasses(
-        oldBuild.map(old -> new Rate(old.failed(), old.runs())).orElse(Rate.NONE));
+    Tally old = oldBuild.orElse(Tally.EMPTY);
+    return old.failed() < MIN_OLD_FAILURES
+        ? MIN_THOROUGH_PASSES
+        : Math.max(
+            MIN_THOROUGH_PASSES,
+            Math.ceilDiv(old.runs() * RULE_OF_THREE * IMPROVEMENT_FACTOR, old.failed()));
+  }
+
+  /** Estimates how many more runs of both builds would confirm the fix; 0 if none would. */
+  public int missingRuns() {
+    if (oldBuild.isEmpty() || obstacle.isPresent() || exitCode() != ExitCode.UNKNOWN) {
+      return 0;
+    }
+    Tally old = oldBuild.get();
+    int oldRuns =
+        runsToFifthFailure > 0
+            ? runsToFifthFailure
+            : MIN_OLD_FAILURES * (old.runs() + 1) / (old.failed() + 1);
+    return Math.max(0, oldRuns - old.runs())
+        + Math.max(0, passesAfter(oldRuns) - newBuild.passed());
+  }
+
+  private static int passesAfter(int oldRuns) {
+    return (int) Math.ceil(PASSES_PER_OLD_RUN * oldRuns) - MIN_OLD_FAILURES;
   }
 
   /**
@@ -186,7 +207,7 @@ public record FailureRates(
     }
     if (newViolation().isPresent()) {
       return Optional.of(
-          "the new build had another violation (%s), too rarely to tell whether the old build has it too; raise --time-limit and --runs"
+          "the new build had another violation (%s), too rarely to tell whether the old build has it too; repeat the command to add runs"
               .formatted(newViolation().get().title()));
     }
     if (hasNoPassesAfterRequiredRuns() || mayHideFailures()) {
@@ -196,19 +217,19 @@ public record FailureRates(
     }
     if (needsOldRuns()) {
       return Optional.of(
-          "the old build must fail %d times; shrink the run first, or raise --time-limit and --runs"
+          "the old build must fail %d times; shrink the run first, or repeat the command"
               .formatted(MIN_OLD_FAILURES));
     }
     if (newBuild.passed() < requiredPasses()) {
       return Optional.of(
-          "the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs%s"
+          "the new build passed %d runs, and the old build's failure rate requires %d; repeat the command to add runs%s"
               .formatted(newBuild.passed(), requiredPasses(), example));
     }
     return untestedSite()
         .map(site ->
             "a failpoint has moved to "
                 + site
-                + ", where it acted too rarely; raise --time-limit and --runs");
+                + ", where it acted too rarely; repeat the command to add runs");
   }
 
   /** Returns the conclusion and its reason, in one sentence. */
@@ -227,6 +248,20 @@ public record FailureRates(
         Locale.ROOT,
         "Fixed: the new build fails in less than %.1f %% of these runs, with 95 %% confidence",
         100.0 * RULE_OF_THREE / newBuild.passed());
+  }
+
+  /** Like {@link #conclusion}, as a clause for the report of a night. */
+  public String describeForSeries() {
+    String retests = NumberText.count(newBuild.passed(), "retest");
+    if (exitCode() == ExitCode.VALID) {
+      return "%s passed; before, %s failed"
+          .formatted(retests, oldBuild.orElseThrow().rate().formatCounts());
+    }
+    return missingRuns() > 0
+        ? "%s passed, and a fix needs about %d more".formatted(retests, missingRuns())
+        : conclusion()
+            .replaceFirst("^Weak evidence: ", "")
+            .replaceFirst("; (repeat|pass it).*", "");
   }
 
   /**

@@ -112,7 +112,7 @@ final class MovedFaults {
     FaultPlan plan =
         new FaultPlan(
             longer.plan().steps().stream()
-                .map(step -> move.apply(isDelayed ? delayed(step) : step))
+                .map(step -> move.apply(isDelayed ? delayed(step, DELAY::plus) : step))
                 .toList());
     return new NearbyRuns(scenario, plan).candidate(longer.options(), number);
   }
@@ -131,9 +131,9 @@ final class MovedFaults {
     };
   }
 
-  private static FaultStep delayed(FaultStep step) {
+  static FaultStep delayed(FaultStep step, UnaryOperator<Duration> later) {
     return step.trigger() instanceof Trigger.At(Duration time)
-        ? step.withTrigger(new Trigger.At(time.plus(DELAY)))
+        ? step.withTrigger(new Trigger.At(later.apply(time)))
         : step;
   }
 

@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  * names.
  *
  * <p>A site that only the new build reaches replaces the most similar of those that only the old
- * build reaches. The answers can change as further runs reach further sites.
+ * build reaches. If a call was removed, the other calls that its function still makes on the same
+ * file take its place. The answers can change as further runs reach further sites.
  */
 final class MovedSites {
 
@@ -57,11 +58,26 @@ final class MovedSites {
         successors.add(added.name());
       }
     }
-    if (successors.isEmpty()
-        || newSites.values().stream().anyMatch(each -> each.site().matches(pattern))) {
+    if (newSites.values().stream().anyMatch(each -> each.site().matches(pattern))) {
       successors.add(pattern);
+    } else if (successors.isEmpty()) {
+      newSites.values().stream()
+          .map(SiteCount::site)
+          .filter(
+              site -> vanished.stream().anyMatch(it -> it.matches(pattern) && isBeside(site, it)))
+          .forEach(site -> successors.add(site.name()));
     }
-    return successors;
+    return successors.isEmpty() ? List.of(pattern) : successors;
+  }
+
+  private static boolean isBeside(CallSite site, CallSite other) {
+    return site.name().target().equals(other.name().target())
+        && !site.applicationFrames().isEmpty()
+        && !other.applicationFrames().isEmpty()
+        && site.applicationFrames()
+            .getFirst()
+            .function()
+            .equals(other.applicationFrames().getFirst().function());
   }
 
   /** Returns {@code step} with its failpoint, if any, at a random one of its successors. */
@@ -72,7 +88,8 @@ final class MovedSites {
     }
     List<SitePattern> successors = successors(failpoint.site());
     SitePattern site = successors.get(random.nextInt(successors.size()));
-    if (site.equals(failpoint.site())) {
+    if (site.equals(failpoint.site())
+        || !Failpoint.isPossible(failpoint.action(), failpoint.timing(), site.call())) {
       return step;
     }
     // The calls of one site may now be spread over several.

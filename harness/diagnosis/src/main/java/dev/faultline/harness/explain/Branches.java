@@ -6,10 +6,10 @@ import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
-import dev.faultline.harness.vary.Tally;
 import dev.faultline.harness.vary.Variation;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.explain.FailureRate;
+import dev.faultline.results.explain.Tally;
 import java.time.Duration;
 import java.util.stream.Stream;
 

@@ -2,9 +2,9 @@ package dev.faultline.harness.confirm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.explain.Tally;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

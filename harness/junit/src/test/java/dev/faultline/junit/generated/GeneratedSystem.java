@@ -30,10 +30,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Runs a {@link Store} in the in-process simulator. Its only argument names a {@link Build}. */
 public final class GeneratedSystem implements SimulatedSystem {
   static final Duration RUN_DURATION = Duration.ofSeconds(8);
+  private static final int UNSYNCED_ENTRIES = 2_000;
   private static final long LATE_NANOS = 1_500_000_000;
 
   /** Commands load this class by name, so a test cannot pass a build to it in another way. */
@@ -46,6 +48,7 @@ public final class GeneratedSystem implements SimulatedSystem {
     final String argument = "--build=" + SERIAL.incrementAndGet();
     final Behavior behavior;
     final Truth truth = new Truth();
+    volatile Duration answerDelay = Duration.ZERO;
     volatile Runnable onRunStart = () -> {};
 
     /** Bugs of a store that is otherwise correct. Each run then has its own truth. */
@@ -69,6 +72,7 @@ public final class GeneratedSystem implements SimulatedSystem {
     private final Set<String> startedNodes = new LinkedHashSet<>();
     private final Set<String> nodesUpSinceSoldOut = new LinkedHashSet<>();
 
+    private final Map<String, Integer> syncedEntries = new LinkedHashMap<>();
     private long term = 1;
     private long restartNanos;
     private long firstRestartNanos = Long.MAX_VALUE;
@@ -85,6 +89,7 @@ public final class GeneratedSystem implements SimulatedSystem {
         truth = bugs.truth;
       }
       this.store = new Store(build.behavior, random, truth);
+      store.bugs = bugs::behavior;
       this.answers = new AnswerLog(truth);
       this.isOneOfFive = random.nextInt(5) == 0;
       build.onRunStart.run();
@@ -144,7 +149,7 @@ public final class GeneratedSystem implements SimulatedSystem {
         shared.term++;
       }
       shared.store.hangs.judge(now);
-      shared.store.activeBug = shared.bugs.tick(now, machine.wallNanos());
+      shared.bugs.tick(machine.node(), now, machine.wallNanos());
       if (shared.store.isSoldOut) {
         shared.nodesUpSinceSoldOut.add(machine.node());
       }
@@ -187,6 +192,7 @@ public final class GeneratedSystem implements SimulatedSystem {
       if (reply.status() != Store.Status.SILENCE) {
         boolean isSlow = shared.build.behavior.has(Oddity.SLOW_ANSWERS);
         long delayNanos = isSlow ? machine.random().nextLong(400_000_000) : 0;
+        delayNanos += shared.build.answerDelay.toNanos();
         delayNanos +=
             switch (timeouts) {
               case NONE, BROKEN_CONNECTIONS, SILENT_FOLLOWERS -> 0;
@@ -227,7 +233,7 @@ public final class GeneratedSystem implements SimulatedSystem {
             () -> new SharedState(build, new SplittableRandom(machine.random().nextLong())));
     if (!shared.startedNodes.add(machine.node())) {
       shared.store.hasHadFault = true;
-      shared.bugs.restarted();
+      shared.bugs.restarted(machine.node(), hasLostAllUnsynced(machine, shared));
       shared.restartNanos = machine.trueTimeNanos();
       shared.firstRestartNanos = Math.min(shared.firstRestartNanos, shared.restartNanos);
       shared.store.hangs.restarted(shared.restartNanos);
@@ -235,11 +241,21 @@ public final class GeneratedSystem implements SimulatedSystem {
         build.truth.misbehaved(); // Rejections that begin during a fault look like its effect.
       }
     }
+    if (!build.bugs.isEmpty()) {
+      shared.syncedEntries.put(machine.node(), machine.journal().entries().size());
+      IntStream.range(0, UNSYNCED_ENTRIES).forEach(machine.journal()::append);
+    }
     shared.store.nodes = machine.nodes().size();
     Node node =
         new Node(machine, shared, machine.nodes().indexOf(machine.node()), machine.trueTimeNanos());
     node.tick();
     return node;
+  }
+
+  /** Here a kill also drops unsynced entries, but only a power loss is likely to drop them all. */
+  private static boolean hasLostAllUnsynced(SimulatedMachine machine, SharedState shared) {
+    return shared.syncedEntries.getOrDefault(machine.node(), -1)
+        == machine.journal().entries().size();
   }
 
   @Override

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
  * properties {@code weeks.seed} and {@code weeks.count} set the first seed and the number of weeks.
- * {@code weeks.hidden} skips those in which no bug hides behind a known one.
+ * {@code weeks.hidden} skips those in which no bug hides behind a known one, and {@code weeks.log}
+ * prints the nights of all, not only of wrong ones.
  */
 @Tag("nightly")
 class GeneratedWeeksIT {
@@ -25,6 +26,8 @@ class GeneratedWeeksIT {
       List.of(
           Outcome.NEW_BUG_MISSED,
           Outcome.FALSE_ALARM,
+          Outcome.INCONCLUSIVE_NIGHT,
+          Outcome.FINDING_FORGOTTEN,
           Outcome.WRONGLY_FIXED,
           Outcome.FINDING_OF_A_FIXED_BUG,
           Outcome.FINDING_WITH_WRONG_NEEDS,
@@ -32,28 +35,31 @@ class GeneratedWeeksIT {
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
-    // The default weeks include a campaign, a hunt, and a fix that two nights can confirm.
-    long firstSeed = Long.getLong("weeks.seed", 109);
+    // The default weeks include a confirmed fix, a hunt, a killed night and a slower build.
+    long firstSeed = Long.getLong("weeks.seed", 252);
     Map<Outcome, Integer> all = new EnumMap<>(Outcome.class);
+    GeneratedWeek.Runs allRuns = new GeneratedWeek.Runs();
+    GeneratedWeek.Runs quietRuns = new GeneratedWeek.Runs();
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
       Path files = directory.resolve("week-" + seed);
-      GeneratedWeek week = new GeneratedWeek(seed, files);
+      GeneratedWeek week = new GeneratedWeek(seed, files, allRuns, quietRuns);
       if (Boolean.getBoolean("weeks.hidden") && !week.hasHiddenBug()) {
         continue;
       }
       List<Outcome> outcomes = week.execute();
       outcomes.forEach(each -> all.merge(each, 1, Integer::sum));
       System.out.println(week + ": " + outcomes);
-      if (!Collections.disjoint(outcomes, WRONG)) {
+      if (!Collections.disjoint(outcomes, WRONG) || Boolean.getBoolean("weeks.log")) {
         System.out.println(week.log().indent(4));
       }
       FileTree.delete(files);
     }
     System.out.println("all weeks: " + all);
+    System.out.printf("replays and retests: %s; in quiet nights: %s%n", allRuns, quietRuns);
 
     assertThat(all.keySet())
         .contains(Outcome.NEW_BUG_FLAGGED, Outcome.FINDING_OF_A_BUG, Outcome.RIGHTLY_FIXED)
-        .doesNotContain(Outcome.WRONGLY_FIXED);
+        .doesNotContain(Outcome.WRONGLY_FIXED, Outcome.FINDING_FORGOTTEN);
     assertThat(all.getOrDefault(Outcome.NEW_BUG_MISSED, 0))
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.NEW_BUG_FLAGGED, 0) / 19);
     assertThat(all.getOrDefault(Outcome.FALSE_ALARM, 0))

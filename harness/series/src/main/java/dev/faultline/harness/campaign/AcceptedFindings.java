@@ -3,6 +3,7 @@ package dev.faultline.harness.campaign;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.results.migration.FormerNames;
+import dev.faultline.results.series.FindingIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasonsByFindingId
   }
 
   private static String requireFindingId(Map.Entry<String, YamlNode.Entry> entry) {
-    if (!entry.getKey().matches("F-[0-9a-f]{8}")) {
+    if (!FindingIds.PATTERN.matcher(entry.getKey()).matches()) {
       throw new UserError(
           entry.getValue().location(),
           "'%s' is not a finding identifier; use one that a campaign or a hunt printed, such as F-3f2a91c0"

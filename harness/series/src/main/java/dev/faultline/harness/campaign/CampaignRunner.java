@@ -90,7 +90,7 @@ public final class CampaignRunner {
      * @param soFar the campaign, including the outcome of this run
      * @throws IOException if the outcome cannot be reported
      */
-    void runEnded(CampaignCell cell, Campaign soFar) throws IOException;
+    void runEnded(CampaignCell cell, Campaign soFar) throws IOException, EnvironmentException;
   }
 
   /**
@@ -211,7 +211,7 @@ public final class CampaignRunner {
     }
 
     @Override
-    public void accept(CampaignCell ended) throws IOException {
+    public void accept(CampaignCell ended) throws IOException, EnvironmentException {
       running.remove();
       totalRunNanos += ended.attempts().stream().mapToLong(RunOutcome::durationNanos).sum();
       savedNanos = Math.max(0, totalRunNanos - (System.nanoTime() - startNanos) * parallelism);

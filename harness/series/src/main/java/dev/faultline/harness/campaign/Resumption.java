@@ -3,6 +3,7 @@ package dev.faultline.harness.campaign;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.series.Ledger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,7 +28,9 @@ public final class Resumption {
       Campaign planned, boolean isSeedGiven, Path campaignsDirectory, Consumer<String> notes)
       throws IOException {
     Optional<StoredCampaign> last =
-        CampaignDirectory.earlierCampaigns(planned, campaignsDirectory).reversed().stream()
+        CampaignDirectory.earlierCampaigns(planned, campaignsDirectory, Ledger.MAX_NIGHTS, _ -> {})
+            .reversed()
+            .stream()
             .filter(stored -> stored.campaign().shard().equals(planned.shard()))
             .findFirst()
             .filter(stored -> stored.campaign().ended() == null);

@@ -1,8 +1,7 @@
 package dev.faultline.harness.differential;
 
 import com.google.common.collect.Sets;
-import com.google.common.hash.Hashing;
-import java.nio.charset.StandardCharsets;
+import dev.faultline.results.series.FindingIds;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -48,8 +47,7 @@ record Signature(Symptom symptom, Set<String> features) {
   private String id(String system, Collection<String> selected) {
     String text =
         system + " " + symptom.kind() + " " + symptom.subject() + " " + new TreeSet<>(selected);
-    return "F-"
-        + Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 8);
+    return FindingIds.ofDifference(text);
   }
 
   /**

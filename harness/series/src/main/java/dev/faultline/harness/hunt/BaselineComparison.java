@@ -13,6 +13,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
+import dev.faultline.results.series.FixProgress;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,8 +70,9 @@ record BaselineComparison(String baseline, Workers workers, CompletableFuture<?>
       throws IOException {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(hunted))) {
       NearbyRuns nearby = new NearbyRuns(setup.request().scenario(), setup.request().plan());
-      return new Confirmation(kind, nearby, Optional.empty(), workers, stopSignal)
-          .compare(Optional.of(hunted), other, VARIATIONS, _ -> {})
+      return new Confirmation(
+              kind, _ -> false, nearby, FixProgress.NONE, Optional.empty(), workers, stopSignal)
+          .compare(Optional.of(hunted), Optional.of(other), VARIATIONS, _ -> {})
           .describeBaseline(baseline);
 
     } catch (EnvironmentException e) {

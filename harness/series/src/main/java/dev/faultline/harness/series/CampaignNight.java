@@ -3,6 +3,7 @@ package dev.faultline.harness.series;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.campaign.CampaignRunner;
+import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.harness.run.Workers;
@@ -31,19 +32,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A campaign as one night of its series. */
+/** Adds the runs of a campaign to its {@link Series}. */
 public final class CampaignNight {
   private final CampaignDirectory directory;
   private final List<StoredCampaign> earlier;
-  private final SeriesState state;
-  private final Path out;
+  private final Series series;
 
   /** The configurations that have run on any earlier night. */
   private final Set<String> executed = new TreeSet<>();
@@ -60,16 +59,25 @@ public final class CampaignNight {
       throws IOException {
     Campaign campaign = stored.campaign();
     this.directory = stored.directory();
-    this.out = out;
     this.earlier = earlierCampaigns(campaign, out, against, notes);
-    this.state =
+    SeriesState state =
         new SeriesState(
             Objects.requireNonNullElse(against, out),
+            out,
             "campaign-" + campaign.name(),
             campaign.started().toString(),
             notes);
-    executed.addAll(state.executed());
-    earlier.forEach(each -> each.campaign().executedConfigurations().forEach(executed::add));
+    this.series =
+        new Series(
+            state,
+            CampaignSeries.night(campaign),
+            directory.path(),
+            Observations.read(directory.path()),
+            campaign.accepted(),
+            campaign.shard());
+    earlier.forEach(each -> each.campaign().executedConfigurations().forEach(state.executed::add));
+    executed.addAll(state.executed);
+    add(campaign);
   }
 
   /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
@@ -84,9 +92,9 @@ public final class CampaignNight {
     }
     return CampaignDirectory.earlierCampaigns(
         campaign,
-        CampaignDirectory.readAll(
-            against == null ? out : against,
-            damaged -> notes.accept("ignoring an earlier campaign: " + damaged.getMessage())));
+        against == null ? out : against,
+        Ledger.MAX_NIGHTS,
+        damaged -> notes.accept("ignoring an earlier campaign: " + damaged.getMessage()));
   }
 
   /** Stops a hunt or a follow-up that is in progress. May be called from any thread. */
@@ -94,53 +102,49 @@ public final class CampaignNight {
     interruption.complete(true);
   }
 
-  CampaignComparison compare(Campaign campaign) throws IOException {
-    return new CampaignComparison(
-        new StoredCampaign(directory, campaign.afterRunsOf(executed)), earlier, ledger(campaign));
+  private void add(Campaign campaign) throws IOException {
+    CampaignSeries.addRuns(series.observed, new StoredCampaign(directory, campaign));
+    if (series.state.ledger().isEmpty()) {
+      series.assume(CampaignSeries.ledger(earlier, campaign));
+    }
   }
 
-  private Ledger ledger(Campaign campaign) throws IOException {
-    return state.ledger().isPresent()
-        ? state.ledger().get()
-        : CampaignSeries.ledger(earlier, campaign);
+  /** Called after each run. */
+  void runEnded(CampaignCell cell, Campaign soFar) throws IOException, EnvironmentException {
+    if (cell.outcome() != null && cell.outcome().failed()) {
+      add(soFar);
+      series.runsAdded();
+    }
+  }
+
+  CampaignComparison compare(Campaign campaign) throws IOException {
+    add(campaign);
+    return new CampaignComparison(
+        new StoredCampaign(directory, campaign.afterRunsOf(executed)), earlier, series.assess());
   }
 
   /** Executes the runs and their follow-ups. The result has no end time if it was interrupted. */
   Campaign execute(Campaign planned, CampaignRunner runner, Workers workers)
       throws IOException, EnvironmentException {
-    Optional<Duration> limit = Optional.ofNullable(planned.budgetNanos()).map(Duration::ofNanos);
-    FollowUps followUps =
-        new FollowUps(
-            new Configurations(CampaignRunner.configurations(planned)),
-            directory.path(),
-            directory.runs(),
-            workers,
-            limit);
-    CompletableFuture<Boolean> stop = interruption.copy();
-    limit.ifPresent(time -> stop.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS));
-    followUp(
-        runner.execute(
-            limit.map(time -> time.minus(FollowUps.latestStart(time))).orElse(Duration.ZERO)),
-        followUps,
-        stop);
+    Duration limit =
+        planned.budgetNanos() == null
+            ? Hunt.Limits.UNLIMITED
+            : Duration.ofNanos(planned.budgetNanos());
+    Configurations configurations = new Configurations(CampaignRunner.configurations(planned));
+    series.allowRuns(configurations, directory.runs(), workers, limit, interruption);
+    CompletableFuture<Boolean> stop =
+        interruption.copy().completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
+    add(runner.execute(FollowUps.shareOf(limit)));
+    series.followUp(stop);
     // The remaining runs get the time that the follow-ups have not needed.
-    Campaign campaign = runner.execute(followUps.elapsed());
-    Observations observed = followUp(campaign, followUps, stop);
+    Campaign campaign = runner.execute(series.experimentTime());
+    add(campaign);
+    series.followUp(stop);
     if (interruption.isDone()) {
+      series.forbidRuns();
       return campaign;
     }
-    followUps.storeExamples(compare(campaign).assessment(), observed);
-    observed.write(directory.path());
     return campaign.endedAt(Instant.now());
-  }
-
-  private Observations followUp(Campaign campaign, FollowUps followUps, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    Observations observed = CampaignSeries.observations(new StoredCampaign(directory, campaign));
-    followUps.execute(
-        ledger(campaign), CampaignSeries.night(campaign), observed, campaign.shard(), stop);
-    observed.write(directory.path());
-    return observed;
   }
 
   /** Executes a cell that is a hunt. */
@@ -171,7 +175,7 @@ public final class CampaignNight {
             huntFile,
             options,
             unusedNote -> {},
-            Optional.of(new HuntSession.InCampaign(key, state.search(key))));
+            Optional.of(new HuntSession.InCampaign(key, series)));
     var _ = interruption.thenRun(hunt::interrupt);
     HuntSummary summary = hunt.execute().summary();
     return new RunOutcome(
@@ -196,27 +200,25 @@ public final class CampaignNight {
         null);
   }
 
-  /**
-   * Stores the findings and the reports. A complete campaign becomes the start of the next night.
-   */
+  /** Stores the findings and the reports. Findings of mixed builds are not kept. */
   public CampaignComparison end(Campaign campaign) throws IOException {
-    CampaignComparison comparison = compare(campaign);
-    comparison.current().campaign().write(directory.json());
-    CampaignReports.write(comparison);
-    if (campaign.ended() != null && campaign.shard().unsharded() && !campaign.hasMixedBuilds()) {
-      Map<String, SearchProgress> searches = new TreeMap<>();
+    add(campaign);
+    if (!campaign.hasMixedBuilds()) {
       for (CampaignCell cell : campaign.cells()) {
         Path run = directory.runs().resolve(cell.name());
         if (cell.hunts() && Files.exists(run.resolve(HuntPages.HTML))) {
           HuntFile hunt = HuntFile.read(run);
           hunt.record()
               .recordedSeries()
-              .ifPresent(key -> searches.put(key, SearchProgress.of(hunt)));
+              .ifPresent(key -> series.state.searches.put(key, SearchProgress.of(hunt)));
         }
       }
-      campaign.executedConfigurations().forEach(executed::add);
-      state.save(out, comparison.assessment().ledger(), searches, List.copyOf(executed));
+      campaign.executedConfigurations().forEach(series.state.executed::add);
+      series.end();
     }
+    CampaignComparison comparison = compare(campaign);
+    comparison.current().campaign().write(directory.json());
+    CampaignReports.write(comparison);
     return comparison;
   }
 }

@@ -151,8 +151,10 @@ public final class CampaignSession {
     }
 
     @Override
-    public void runEnded(CampaignCell cell, Campaign soFar) throws IOException {
+    public void runEnded(CampaignCell cell, Campaign soFar)
+        throws IOException, EnvironmentException {
       display.runEnded(cell, soFar);
+      night.runEnded(cell, soFar);
       long now = System.nanoTime();
       if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
         lastReportNanos = now;

@@ -19,9 +19,11 @@ import dev.faultline.nemeses.fault.Variant;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.PowerFailure;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Reproducer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -38,6 +40,11 @@ import java.util.stream.Stream;
  * @param byKey see {@link Reproducer#configurationKey}
  */
 public record Configurations(Map<String, GivenOptions> byKey) {
+  /** As the faults to leave out, this stands for the whole plan and all simulator faults. */
+  static final Conditions ALL_FAULTS = Conditions.of("all");
+
+  private static final Duration RESTART_TIME = Duration.ofMillis(100);
+
   /** Describes a run that adds {@code generated} to the options {@code common} of a hunt. */
   static Reproducer reproducer(
       String key, GivenOptions common, Map<ScenarioKey<?>, String> generated) {
@@ -64,43 +71,59 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     return byKey.containsKey(run.configuration());
   }
 
+  /** Appends the variants that a hunt has chosen for {@code run} to the user's arguments. */
+  static String withVariants(String arguments, Reproducer run) {
+    return (arguments + " " + variantsOf(run)).strip();
+  }
+
+  static String withoutVariants(String arguments, Reproducer run) {
+    return arguments
+        .substring(0, Math.max(0, arguments.length() - variantsOf(run).length()))
+        .strip();
+  }
+
+  private static String variantsOf(Reproducer run) {
+    return run.options().getOrDefault(ClusterSettings.ARGUMENTS.word(), "");
+  }
+
+  GivenOptions optionsOf(Reproducer run) {
+    return Objects.requireNonNull(byKey.get(run.configuration()));
+  }
+
   boolean simulates(Reproducer run) {
-    return has(run)
-        && Objects.requireNonNull(byKey.get(run.configuration())).value(ClusterSettings.CLUSTER)
-            == ClusterKind.SIMULATED;
+    return has(run) && optionsOf(run).value(ClusterSettings.CLUSTER) == ClusterKind.SIMULATED;
+  }
+
+  /** Returns the kinds of fault that {@code run} has planned or left out. */
+  Conditions kindsOf(Reproducer run) {
+    return original(run).plan().steps().stream()
+        .map(step -> new Conditions(kindsOf(step.fault())))
+        .reduce(run.leftOut().minus(ALL_FAULTS), Conditions::plus);
+  }
+
+  private Candidate original(Reproducer run) {
+    GivenOptions common = optionsOf(run);
+    Map<ScenarioKey<?>, String> added = new LinkedHashMap<>();
+    run.options().forEach((name, text) -> added.put(Scenario.keyNamed(name), text));
+    added.computeIfPresent(
+        ClusterSettings.ARGUMENTS, (_, _) -> withVariants(arguments(common), run));
+    GivenOptions options = common.overlaidWith(GivenOptions.ofOptions(added));
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(options))) {
+      return new Candidate(options, setup.request().plan());
+    }
   }
 
   /**
-   * Returns the run that {@code run} describes.
+   * Returns the run that {@code run} describes. A variation keeps the beginning of the original,
+   * which may have prepared the failure.
    *
    * @throws UserError if the system no longer supports its options
    */
   Candidate candidate(Reproducer run) {
-    GivenOptions common = Objects.requireNonNull(byKey.get(run.configuration()));
-    Map<ScenarioKey<?>, String> added = new LinkedHashMap<>();
-    run.options().forEach((name, text) -> added.put(Scenario.keyNamed(name), text));
-    added.computeIfPresent(
-        ClusterSettings.ARGUMENTS, (_, variants) -> (arguments(common) + " " + variants).strip());
-    GivenOptions options = common.overlaidWith(GivenOptions.ofOptions(added));
-    Candidate candidate;
-    try (RunSetup setup = RunSetup.of(Scenario.resolve(options))) {
-      candidate = without(new Candidate(options, setup.request().plan()), run.leftOut().names());
-    }
-    return run.variation() == 0
-        ? candidate
-        : new NearbyRuns(candidate.scenario(), candidate.plan())
-            .candidate(candidate.options(), run.variation());
-  }
-
-  /**
-   * Returns one run of the pair {@code number} of a comparison; for 0, without any variation. Both
-   * runs of a pair use one build, so unlike the variations of a retest, they can keep the beginning
-   * of the original.
-   */
-  Candidate paired(Reproducer run, Conditions leftOut, int number) {
-    Candidate original = candidate(run);
+    Candidate original = original(run);
+    int number = run.variation();
     if (number == 0) {
-      return without(original, leftOut.names());
+      return without(original, run);
     }
     Duration beforeFaults =
         original.plan().steps().stream()
@@ -116,20 +139,31 @@ public record Configurations(Map<String, GivenOptions> byKey) {
         new NearbyRuns(original.scenario(), original.plan())
             .candidate(original.options(), NearbyRuns.withLargestShift(number));
     return without(
-        simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.of(branch)) : varied,
-        leftOut.names());
+        simulates(run) ? varied.with(SimulatorFaultOptions.BRANCH, List.of(branch)) : varied, run);
   }
 
-  private static Candidate without(Candidate run, List<String> kinds) {
-    if (kinds.isEmpty() || run.scenario().cluster().kind() != ClusterKind.SIMULATED) {
+  private static Candidate without(Candidate run, Reproducer description) {
+    List<String> kinds = description.leftOut().names();
+    if (description.leftOut().equals(ALL_FAULTS)) {
+      return run.withoutStepsInSameSetup(run.plan().steps().stream().map(FaultStep::id).toList())
+          .with(SimulatorFaultOptions.WITH, List.of())
+          .with(SimulatorFaultOptions.WITHOUT, List.of(SimulatorFault.values()));
+    }
+    if (kinds.isEmpty() || !run.isSimulated()) {
       return run.withoutSteps(stepsOf(kinds, run.plan()));
     }
-    List<String> nodes = run.scenario().cluster().nodeNames();
-    FaultPlan weakened =
-        kinds.contains(Conditions.POWER_LOSS)
-            ? new FaultPlan(
-                run.plan().steps().stream().map(step -> withKillForPowerLoss(step, nodes)).toList())
-            : run.plan();
+    List<FaultStep> steps = new ArrayList<>(run.plan().steps());
+    if (kinds.contains(Conditions.POWER_LOSS)) {
+      List<String> nodes = run.scenario().cluster().nodeNames();
+      for (PowerFailure each : description.powerFailures()) {
+        Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, each.timeNanos() / 1_000_000)));
+        killOf(each.nodes(), nodes)
+            .ifPresent(kill ->
+                steps.add(new FaultStep("restart-" + steps.size(), time, RESTART_TIME, kill)));
+      }
+      steps.replaceAll(step -> withKillForPowerLoss(step, nodes));
+    }
+    FaultPlan weakened = new FaultPlan(steps);
     Candidate smaller =
         run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
             .with(weakened.withoutSteps(stepsOf(kinds, weakened)));
@@ -144,6 +178,13 @@ public record Configurations(Map<String, GivenOptions> byKey) {
             SimulatorFault.DISK_ERRORS);
     disabled.addAll(run.scenario().simulatorFaults().disabled());
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
+  }
+
+  private static Optional<Fault> killOf(List<String> targets, List<String> nodes) {
+    return Stream.of(Variant.Target.values())
+        .map(target -> new Fault(StandardFault.KILL, target, targets))
+        .filter(each -> Candidate.isValidForNodes(each, nodes))
+        .findFirst();
   }
 
   private static List<String> stepsOf(List<String> kinds, FaultPlan plan) {
@@ -184,12 +225,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
                               check.withBareMajority()))),
               fault.nodes());
     } else if (cutsPower) {
-      kill =
-          Stream.of(Variant.Target.values())
-              .map(target -> new Fault(StandardFault.KILL, target, fault.nodes()))
-              .filter(each -> Candidate.isValidForNodes(each, nodes))
-              .findFirst()
-              .orElse(fault);
+      kill = killOf(fault.nodes(), nodes).orElse(fault);
     } else {
       return step;
     }

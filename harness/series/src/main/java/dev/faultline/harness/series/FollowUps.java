@@ -1,339 +1,279 @@
 package dev.faultline.harness.series;
 
-import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.RunProperties;
-import dev.faultline.checkers.Verdict;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.UserError;
-import dev.faultline.harness.confirm.Confirmation;
-import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunSeries;
-import dev.faultline.harness.run.Workers;
-import dev.faultline.harness.run.events.RunListener;
-import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.run.setup.RunSetup;
-import dev.faultline.harness.run.setup.SystemNames;
-import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.vary.Candidate;
-import dev.faultline.harness.vary.ExperimentRunner;
-import dev.faultline.harness.vary.RunOutcome;
-import dev.faultline.results.RunDirectory;
-import dev.faultline.results.campaign.Shard;
-import dev.faultline.results.series.Assessment;
-import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Failure;
-import dev.faultline.results.series.FaultComparison;
-import dev.faultline.results.series.FollowUpPlan;
-import dev.faultline.results.series.Harm;
 import dev.faultline.results.series.Ledger;
-import dev.faultline.results.series.Night;
 import dev.faultline.results.series.Observations;
-import dev.faultline.results.series.Rate;
-import dev.faultline.results.series.Reproducer;
-import dev.faultline.results.series.Retests;
-import dev.faultline.results.series.RunContext;
 import dev.faultline.results.series.Signature;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
- * Executes the replays and retests that a {@link FollowUpPlan} chooses, within their budgets. Not
- * thread-safe.
+ * Chooses the experiments of a night, within a quarter of its runs and of its time limit: naming
+ * new failures, examining those that seem known, and testing fixes. Not thread-safe.
  */
-public final class FollowUps {
-  /** Replays and retests each get at most one such part of the time limit. */
-  private static final int BUDGET_PARTS = 5;
+final class FollowUps {
+  private static final int BUDGET_PARTS = 4;
 
-  /** A small series without a time limit gets up to this many retests, to confirm a fix at once. */
-  private static final int RETESTS_OF_SMALL_SERIES = 100;
+  /** A new finding must get its name, so even a small night allows this many replays for that. */
+  private static final int MIN_NAMING_RUNS = 40;
 
-  private static final int MAX_STORED_EXAMPLES = 3;
+  /** Naming may exceed the time limit by one such part of it. */
+  private static final int GRACE_PARTS = 10;
 
-  private final Configurations configurations;
-  private final Path directory;
-  private final Path runsDirectory;
-  private final Workers workers;
-  private final Optional<Duration> limit;
-  private long replayNanos;
-  private long retestNanos;
+  /** An examination usually takes up to this many runs. */
+  private static final int RUNS_PER_EXAMINATION = 3;
 
-  /**
-   * Creates the follow-ups of the night in {@code directory}, which has the time limit {@code
-   * limit}.
-   */
-  public FollowUps(
-      Configurations configurations,
-      Path directory,
-      Path runsDirectory,
-      Workers workers,
-      Optional<Duration> limit) {
-    this.configurations = configurations;
-    this.directory = directory;
-    this.runsDirectory = runsDirectory;
-    this.workers = workers;
-    this.limit = limit;
+  /** A failure with this many times the usual violations is examined even without a budget. */
+  private static final double ALARMING_EXCESS = 1.5;
+
+  private static final int MAX_ALARMS = 3;
+
+  /** A long hunt is better spent on new runs than on more failures with the same faults. */
+  private static final int MAX_EXAMINED_OF_CLASS = 8;
+
+  private final Series series;
+  private final Observations observed;
+  private final Replays replays;
+  private final long maxNanos;
+  private final CompletableFuture<Boolean> namingStop;
+  private final Set<Integer> examined = new HashSet<>();
+  private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
+  private final Set<Signature> seen = new HashSet<>();
+  private int checkedFailures;
+  private int namingRuns;
+  private long elapsedNanos;
+  private long startNanos;
+
+  FollowUps(Series series, Replays replays, Duration limit, CompletableFuture<?> interruption) {
+    this.series = series;
+    this.observed = series.observed;
+    this.replays = replays;
+    this.maxNanos = shareOf(limit).toNanos();
+    this.namingStop = interruption.thenApply(_ -> true);
+    namingStop.completeOnTimeout(
+        true, limit.plus(limit.dividedBy(GRACE_PARTS)).toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Returns when follow-ups must begin, so that they can use their share of {@code limit}. */
-  public static Duration latestStart(Duration limit) {
-    return limit.dividedBy(BUDGET_PARTS).multipliedBy(BUDGET_PARTS - 2L);
+  /** Returns the part of the time limit of a night that its experiments may take. */
+  static Duration shareOf(Duration limit) {
+    return limit.dividedBy(BUDGET_PARTS);
   }
 
   /** Returns the time that they have taken. */
-  public Duration elapsed() {
-    return Duration.ofNanos(replayNanos + retestNanos);
+  Duration elapsed() {
+    return Duration.ofNanos(elapsedNanos);
   }
 
-  /**
-   * Adds follow-ups to {@code observed} until none is left, or {@code stop} completes. Only the
-   * first shard retests.
-   */
-  public void execute(
-      Ledger earlier, Night night, Observations observed, Shard shard, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    long maxNanos = limit.map(time -> time.toNanos() / BUDGET_PARTS).orElse(Long.MAX_VALUE);
-    long share = observed.runs() / (BUDGET_PARTS - 1);
-    long maxRetests =
-        Math.max(
-            observed.runs(), Math.min(RETESTS_OF_SMALL_SERIES, observed.runs() * BUDGET_PARTS));
-    while (!stop.isDone()) {
-      long startNanos = System.nanoTime();
-      FollowUpPlan simulated =
-          new FollowUpPlan(earlier, night, observed, configurations::simulates);
-      Optional<FollowUpPlan.Replay> replay =
-          observed.replays() < share && replayNanos < maxNanos
-              ? simulated.nextReplay()
-              : Optional.empty();
-      if (replay.isPresent()) {
-        replay(replay.get(), observed, stop);
-        replayNanos += System.nanoTime() - startNanos;
-        continue;
+  /** Names the failures that no finding explains. Returns whether there were any. */
+  boolean nameNewFailures() throws IOException, EnvironmentException {
+    boolean hasNew = false;
+    startNanos = System.nanoTime();
+    while (checkedFailures < observed.failures().size()) {
+      Failure failure = observed.failures().get(checkedFailures++);
+      if (explaining(failure).isEmpty()) {
+        hasNew |= seen.add(failure.signature().with(failure.kinds()));
+        int before = observed.replays();
+        boolean isFirst = shown().noneMatch(failure.signature()::hasSameHarm);
+        if (configurations().simulates(failure.reproducer()) && (isFirst || mayName(before))) {
+          new Attribution(failure, replays, observed, () -> mayName(before), namingStop).name();
+          namingRuns += observed.replays() - before;
+          hasNew = true;
+        }
       }
-      if (observed.retestRuns() >= maxRetests) {
-        return;
-      }
-      // Real runs have no replays, so their comparisons get that budget. Begun ones may finish.
-      Predicate<Reproducer> isReal =
-          run -> configurations.has(run) && !configurations.simulates(run);
-      int realRuns = observed.comparisonRuns(isReal);
-      Optional<FaultComparison> real =
-          simulated
-              .limitedTo(isReal)
-              .nextComparison()
-              .filter(each -> realRuns < share || each.steps() > 0);
-      if (real.isPresent() && replayNanos < maxNanos) {
-        compare(real.get(), observed, stop);
-        replayNanos += System.nanoTime() - startNanos;
-        continue;
-      }
-      if (retestNanos >= maxNanos) {
-        return;
-      }
-      int retestRuns = observed.retestRuns() - realRuns;
-      Optional<FaultComparison> comparison = simulated.nextComparison();
-      FollowUpPlan retests =
-          retestRuns < share ? simulated.limitedTo(configurations::has) : simulated;
-      Optional<FollowUpPlan.Retest> retest =
-          shard.number() == 1 ? retests.nextRetest() : Optional.empty();
-      // Retests add up over nights, and comparisons do not, so those get two thirds of the runs.
-      if (comparison.isPresent()
-          && (retest.isEmpty()
-              || 3 * observed.comparisonRuns(configurations::simulates) <= 2 * retestRuns)) {
-        compare(comparison.get(), observed, stop);
-      } else if (retest.isPresent()) {
-        retest(retest.get(), earlier, observed, stop);
-      } else {
-        return;
-      }
-      retestNanos += System.nanoTime() - startNanos;
     }
+    elapsedNanos += System.nanoTime() - startNanos;
+    return hasNew;
   }
 
-  private void replay(FollowUpPlan.Replay replay, Observations observed, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    Failure original = replay.failure();
-    Reproducer run = original.reproducer().without(replay.leftOut());
-    Optional<RunOutcome> outcome = executeRun(run, stop);
-    if (outcome.isEmpty() && stop.isDone()) {
-      return;
-    }
-    List<Failure> failures = outcome.map(each -> failuresOf(each, run)).orElse(List.of());
-    observed.countReplay();
-    Optional<Failure> recurred =
-        failures.stream().filter(each -> hasSameHarm(each, original)).findFirst();
-    observed.replace(original, original.replayedWithout(replay.leftOut(), recurred));
-    if (recurred.isEmpty()) {
-      failures.forEach(each -> observed.add(each.derivedFrom(original)));
-    }
+  private boolean mayName(int replaysBefore) {
+    return hasTime()
+        && namingRuns + observed.replays() - replaysBefore < Math.max(MIN_NAMING_RUNS, maxRuns());
   }
 
-  private void compare(FaultComparison comparison, Observations observed, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    Signature finding = comparison.finding();
-    Reproducer run = comparison.run();
-    int pair = comparison.steps();
-    Predicate<RunOutcome> hasHarm =
-        outcome ->
-            Harm.group(SystemNames.symptoms(outcome.candidate().scenario(), outcome.results()))
-                .containsKey(finding.harm());
-    boolean failsWithFault =
-        pair == 0
-            || executeRun(
-                    () -> configurations.paired(run, Conditions.NONE, pair),
-                    directoryFor(run),
-                    stop)
-                .filter(hasHarm)
-                .isPresent();
-    Optional<RunOutcome> control =
-        executeRun(
-            () -> configurations.paired(run, comparison.leftOut(), pair), directoryFor(run), stop);
-    // The known bug must have had its chance.
-    boolean passes =
-        control.stream()
-            .anyMatch(each ->
-                !(each.verdict() instanceof Verdict.Invalid)
-                    && RunContext.of(finding.system(), each.history(), each.results())
-                        .conditions()
-                        .includes(finding.needs().kinds()));
-    if (!stop.isDone()) {
-      observed.replace(
-          comparison,
-          comparison.after(failsWithFault, control.filter(hasHarm).isPresent(), passes));
+  /** Examines failures and tests fixes, until the budget is spent or {@code stop} completes. */
+  void execute(CompletableFuture<?> stop) throws IOException, EnvironmentException {
+    boolean awaitsFix =
+        series
+            .earlier()
+            .unfixed()
+            .anyMatch(finding ->
+                observed.failures().stream()
+                    .noneMatch(it -> finding.signature().explains(it.signature())));
+    examine(awaitsFix ? maxRuns() / 2 : maxRuns(), stop);
+    startNanos = System.nanoTime();
+    if (series.isFirstShard()) {
+      new Retests(series, replays, () -> hasTime() ? maxRuns() - usedRuns() : 0).execute(stop);
     }
+    elapsedNanos += System.nanoTime() - startNanos;
+    // A fixed finding no longer explains the failures that remain.
+    checkedFailures = 0;
+    examine(maxRuns(), stop);
   }
 
-  private void retest(
-      FollowUpPlan.Retest retest, Ledger earlier, Observations observed, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    Failure sample = retest.sample();
-    RunOutcome outcome = executeRun(retest.run(), stop).orElse(null);
-    if (outcome == null) {
-      observed.addRetest(
-          retest.finding(), new Retests(stop.isDone() ? 0 : 1, Rate.NONE, 0, !stop.isDone()));
-      return;
-    }
-    List<Failure> failures = failuresOf(outcome, retest.run());
-    Optional<Failure> recurred =
-        failures.stream().filter(each -> hasSameHarm(each, sample)).findFirst();
-    // If the known bug has acted, the run's other violations are probably its effects.
-    recurred.map(List::of).orElse(failures).forEach(each -> observed.add(each.derivedFrom(sample)));
-    boolean hasFailed = recurred.isPresent();
-    boolean misbehaves =
-        failures.stream()
-                .anyMatch(each -> !earlier.knewTogether(retest.finding(), each.signature()))
-            || (outcome.verdict() instanceof Verdict.Unknown
-                && !RunProperties.of(outcome.results()).isReplaceable());
-    boolean isVariation = retest.run().variation() > 0;
-    boolean hasPassed =
-        isVariation
-            && Confirmation.isPass(
-                outcome, sample.symptoms().getFirst().kind(), sample.example().trigger());
-    observed.addRetest(
-        retest.finding(),
-        new Retests(
-            1,
-            isVariation ? new Rate(hasFailed ? 1 : 0, 1) : Rate.NONE,
-            hasPassed ? 1 : 0,
-            hasFailed || misbehaves));
+  private long maxRuns() {
+    return Math.ceilDiv(observed.runs(), BUDGET_PARTS - 1);
   }
 
-  private static boolean hasSameHarm(Failure one, Failure other) {
-    return one.signature().harm().equals(other.signature().harm());
+  private long usedRuns() {
+    return (long) observed.replays() - namingRuns + observed.retestRuns();
   }
 
-  private List<Failure> failuresOf(RunOutcome outcome, Reproducer run) {
-    Scenario scenario = outcome.candidate().scenario();
-    String headline =
-        outcome.results().stream()
-            .filter(each -> each.verdict() instanceof Verdict.Invalid)
-            .map(CheckResult::summary)
-            .findFirst()
-            .orElse("");
-    String stored = outcome.stored().map(each -> relativePath(each.report())).orElse(null);
-    return Failure.allIn(
-            RunContext.of(SystemNames.of(scenario), outcome.history(), outcome.results()),
-            SystemNames.symptoms(scenario, outcome.results()),
-            "",
-            0,
-            run,
-            headline)
-        .stream()
-        .map(each -> each.storedIn(stored))
+  private boolean hasTime() {
+    return elapsedNanos + System.nanoTime() - startNanos < maxNanos;
+  }
+
+  private Configurations configurations() {
+    return replays.configurations();
+  }
+
+  /** Returns the findings that tonight's experiments have named. */
+  private Stream<Signature> shown() {
+    return observed.failures().stream()
+        .filter(each -> each.basis() != null)
+        .map(each -> each.signature().with(each.kinds()));
+  }
+
+  private List<Signature> explaining(Failure failure) {
+    Stream<Signature> earlier = series.earlier().unfixed().map(Ledger.Entry::signature);
+    return Stream.concat(
+            Stream.concat(earlier, failure.signature().acceptedAs(series.acceptedIds()).stream())
+                .filter(each ->
+                    series.earlier().entry(each).stream()
+                        .noneMatch(it -> observed.retestsOf(it).showFix())),
+            shown())
+        .filter(each -> each.explains(failure.signature()))
+        .distinct()
         .toList();
   }
 
-  /**
-   * Returns empty if the run was abandoned or could not start. Real runs are stored if they fail.
-   */
-  private Optional<RunOutcome> executeRun(Reproducer run, CompletableFuture<?> stop)
+  /** The most suspicious failure comes first, but each mixture of faults has its turn. */
+  private void examine(long maxRuns, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
-    return executeRun(() -> configurations.candidate(run), directoryFor(run), stop);
-  }
-
-  private Optional<RunOutcome> executeRun(
-      Supplier<Candidate> run, Optional<Path> out, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    Path latest = runsDirectory.resolve(RunDirectory.LATEST);
-    Path previous = RunDirectory.resolvePointer(latest);
-    try {
-      return new ExperimentRunner(out, workers, stop).runOnce(run.get());
-    } catch (UserError _) {
-      return Optional.empty(); // The system has lost a workload or a fault that the run had.
-    } finally {
-      // A run that passes is deleted.
-      if (!Files.exists(RunDirectory.resolvePointer(latest)) && Files.isDirectory(previous)) {
-        new RunDirectory(previous).makeLatest();
+    nameNewFailures();
+    List<Failure> failures = observed.failures();
+    Map<Integer, Double> suspicions = new TreeMap<>();
+    for (int i = 0; i < failures.size(); i++) {
+      Failure failure = failures.get(i);
+      if (failure.runs() > 0
+          && configurations().has(failure.reproducer())
+          && !examined.contains(i)) {
+        suspicions.put(i, suspicionOf(failure));
       }
+    }
+    ToDoubleFunction<Integer> priority =
+        i ->
+            suspicions.getOrDefault(i, 0.0) / (1 + examinedClasses.count(classOf(failures.get(i))));
+    while (!suspicions.isEmpty() && !stop.isDone()) {
+      int next =
+          Collections.max(
+              suspicions.keySet(),
+              Comparator.comparingDouble(priority)
+                  .thenComparingDouble(i -> failures.get(i).extent().share()));
+      boolean isAlarming =
+          priority.applyAsDouble(next) >= ALARMING_EXCESS && examined.size() < MAX_ALARMS;
+      startNanos = System.nanoTime();
+      if (!hasTime()
+          || !(isAlarming || examined.isEmpty() || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns)) {
+        return;
+      }
+      suspicions.remove(next);
+      if (examinedClasses.count(classOf(failures.get(next))) == MAX_EXAMINED_OF_CLASS) {
+        suspicions
+            .keySet()
+            .removeIf(i -> classOf(failures.get(i)).equals(classOf(failures.get(next))));
+        continue;
+      }
+      examined.add(next);
+      examinedClasses.add(classOf(failures.get(next)));
+      examine(failures.get(next), stop);
+      elapsedNanos += System.nanoTime() - startNanos;
+      nameNewFailures();
     }
   }
 
-  /**
-   * Stores a run of each open finding that has none, or only one that another finding may have
-   * caused.
-   */
-  public void storeExamples(Assessment assessment, Observations observed) throws IOException {
-    List<Failure> examples =
-        assessment.openFindings().stream()
-            .flatMap(finding ->
-                finding.example(directory).stream()
-                    .filter(each ->
-                        each.directoryIn(directory).isEmpty()
-                            || (!each.reproducer().leftOut().equals(Conditions.NONE)
-                                && assessment.isAmbiguous(each, finding.signature()))))
-            .filter(each -> configurations.simulates(each.reproducer()))
-            .distinct()
-            .limit(MAX_STORED_EXAMPLES)
+  /** Returns 1 for a failure that harms as much as the worst in its finding's first nights. */
+  private double suspicionOf(Failure failure) {
+    List<Ledger.Entry> known =
+        series
+            .earlier()
+            .unfixed()
+            .filter(it -> it.signature().explains(failure.signature()))
             .toList();
-    for (Failure example : examples) {
-      try (RunSetup setup = configurations.candidate(example.reproducer()).prepare(runsDirectory)) {
-        observed.replace(
-            example,
-            example.storedIn(
-                relativePath(
-                    new RunSeries()
-                        .execute(new Run(setup.request(), RunListener.SILENT), workers))));
-      } catch (EnvironmentException _) {
-        // The finding is reported without a run.
+    // Only an experiment tells which of two findings such a failure shows.
+    if (known.stream()
+        .anyMatch(one -> known.stream().anyMatch(it -> one.signature().hides(it.signature())))) {
+      return ALARMING_EXCESS + failure.extent().share();
+    }
+    if (failure.signature().harm().namesCause()) {
+      return 0.5; // Its message identifies it.
+    }
+    return known.stream()
+        .flatMap(it -> it.excessOf(failure).stream())
+        .min(Double::compare)
+        .orElse(1.25);
+  }
+
+  private static List<Object> classOf(Failure failure) {
+    return List.of(failure.signature().harm(), failure.kinds());
+  }
+
+  private void examine(Failure failure, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    Signature finding =
+        explaining(failure).stream()
+            .min(Comparator.comparingInt(each -> each.needs().names().size()))
+            .orElse(null);
+    if (finding == null) {
+      return;
+    }
+    Optional<Ledger.Entry> entry = series.earlier().entry(finding);
+    Attribution attribution =
+        new Attribution(
+            failure, replays, observed, () -> hasTime() && usedRuns() < maxRuns(), stop);
+    attribution.checkNeedsOf(
+        finding,
+        entry.filter(Ledger.Entry::isReplayed).isPresent() || shown().anyMatch(finding::equals));
+    // An error message identifies its bug, and occurs once in a run.
+    if (finding.harm().namesCause()) {
+      return;
+    }
+    // What that replay has revealed may explain the other violations.
+    elapsedNanos += System.nanoTime() - startNanos;
+    nameNewFailures();
+    startNanos = System.nanoTime();
+    Optional<UnaryOperator<Candidate>> oldBuild =
+        entry
+            .filter(each -> !series.night.build().equals(each.keptBuild()))
+            .flatMap(series::kept)
+            .flatMap(kept -> kept.buildFor(failure, configurations()));
+    attribution.checkOtherFaults(explaining(failure), oldBuild);
+    List<Signature> known = explaining(failure);
+    if (oldBuild.isPresent()
+        && !observed.isWorse(finding)
+        && known.stream().noneMatch(other -> other.hides(finding))) {
+      // The violations of other findings must not make this one worse.
+      Optional<Attribution> alone =
+          known.size() == 1 ? Optional.of(attribution) : attribution.reducedTo(finding.needs());
+      if (alone.isPresent()) {
+        alone.get().compareBuilds(entry.orElseThrow(), oldBuild.get());
       }
     }
-  }
-
-  private Optional<Path> directoryFor(Reproducer run) {
-    return configurations.simulates(run) ? Optional.empty() : Optional.of(runsDirectory);
-  }
-
-  private String relativePath(RunReport run) {
-    return directory
-        .toAbsolutePath()
-        .normalize()
-        .relativize(run.directory().path().toAbsolutePath().normalize())
-        .toString();
   }
 }

@@ -72,12 +72,12 @@ public final class HuntMerge {
     for (Path directory : shards.keySet()) {
       coverage.add(new MethodCoverageFile(directory));
     }
-    HuntNight night = new HuntNight(merged, out, HuntNight.merge(shards, out), display::note);
+    HuntNight night =
+        new HuntNight(merged, out, HuntNight.merge(shards, out), Optional.empty(), display::note);
     return new HuntReport(display, merged, given, out, List.of(), false)
         .write(
             Optional.of(new RegressionFile(regressions)),
             night,
-            Optional.empty(),
             Path.of(AcceptedFindings.FILE_NAME));
   }
 

@@ -2,7 +2,6 @@ package dev.faultline.harness.series;
 
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -16,16 +15,13 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.results.RunDirectory;
 import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.Failure;
-import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Night;
 import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.RunContext;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,8 +31,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A hunt as one night of its series. Not thread-safe. */
-public final class HuntNight {
+/** Adds the runs of a hunt to its {@link Series}. Not thread-safe. */
+final class HuntNight {
   /** The coverage is sampled whenever the number of runs has grown by this factor. */
   private static final double SAMPLE_GROWTH = 1.1;
 
@@ -44,28 +40,43 @@ public final class HuntNight {
   private final Path directory;
   private final String key;
 
-  private final Night night;
-  private final SeriesState state;
   private final Observations observed;
+  final Series series;
   private long sampledRuns;
 
   /**
    * Begins or continues the night in {@code directory}, whose runs so far have shown {@code
    * observed}.
+   *
+   * @param campaign the night that the hunt is a part of, if it is not a series of its own
    */
-  public HuntNight(HuntFile hunt, Path directory, Observations observed, Consumer<String> notes) {
+  HuntNight(
+      HuntFile hunt,
+      Path directory,
+      Observations observed,
+      Optional<Series> campaign,
+      Consumer<String> notes) {
     this.hunt = hunt;
     this.directory = directory;
     this.observed = observed;
-
     this.key = hunt.record().recordedSeries().orElse("hunt");
-    this.night =
+    Night night =
         Night.of(
             Instant.now(),
             "",
             hunt.record().recordedBuild().orElse(""),
             hunt.options().getOrDefault(ClusterSettings.ARGUMENTS, ""));
-    this.state = new SeriesState(directory, key, hunt.seed() + " " + night.build(), notes);
+    this.series =
+        campaign.isPresent()
+            ? campaign.get().part(directory, observed)
+            : new Series(
+                new SeriesState(
+                    directory, directory, key, hunt.seed() + " " + night.build(), notes),
+                night,
+                directory,
+                observed,
+                hunt.record().acceptanceReasons(),
+                hunt.shard());
   }
 
   /** Returns the name of the series of hunts with these options. */
@@ -77,7 +88,7 @@ public final class HuntNight {
 
   /** Returns where the previous hunt of the series stopped. */
   public Optional<SearchProgress> earlierSearch() {
-    return state.search(key);
+    return Optional.ofNullable(series.state.searches.get(key));
   }
 
   /** Adds a run, which has the options {@code common} in addition to its own. */
@@ -96,20 +107,19 @@ public final class HuntNight {
       String system =
           SystemNames.of(
               Scenario.resolve(isOwn ? common : GivenOptions.ofOptions(run.generatedOptions())));
-      String headline =
-          result.results().stream()
-              .filter(each -> each.verdict() instanceof Verdict.Invalid)
-              .findFirst()
-              .orElseThrow()
-              .summary();
       Failure.allIn(
               RunContext.of(system, result.history(), result.results()),
               run.symptoms(),
               stratum,
               isOwn ? 1 : 0,
               Configurations.reproducer(isOwn ? key : "", common, run.generatedOptions()),
-              headline)
-          .forEach(observed::add);
+              Failure.headlineOf(result.results()))
+          .forEach(each ->
+              observed.add(
+                  each.storedIn(
+                      run.storedDirectory()
+                          .map(it -> String.valueOf(it.getFileName()))
+                          .orElse(null))));
     }
   }
 
@@ -133,19 +143,11 @@ public final class HuntNight {
     }
   }
 
-  public FollowUps followUps(GivenOptions common, Workers workers, Optional<Duration> limit) {
-    return new FollowUps(
-        new Configurations(
-            Map.of(key, common.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
-        directory,
-        directory,
-        workers,
-        limit);
-  }
-
-  public void followUp(FollowUps followUps, CompletableFuture<?> stop)
-      throws IOException, EnvironmentException {
-    followUps.execute(state.ledger().orElse(Ledger.EMPTY), night, observed, hunt.shard(), stop);
+  void allowRuns(
+      GivenOptions common, Workers workers, Duration limit, CompletableFuture<?> interruption) {
+    GivenOptions simulated = common.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
+    series.allowRuns(
+        new Configurations(Map.of(key, simulated)), directory, workers, limit, interruption);
   }
 
   /** Notes that the run with the {@code generated} options is stored in {@code run}. */
@@ -169,18 +171,8 @@ public final class HuntNight {
   public static Observations merge(Map<Path, HuntFile> shards, Path out) throws IOException {
     Observations all = new Observations();
     for (Map.Entry<Path, HuntFile> shard : shards.entrySet()) {
-      Observations part = Observations.read(shard.getKey());
-      for (Failure failure : part.failures()) {
-        Optional<Path> run = failure.directoryIn(shard.getKey());
-        if (run.isPresent()) {
-          String name = run.get().getFileName() + "-shard-" + shard.getValue().shard().number();
-          if (!Files.exists(out.resolve(name))) {
-            new RunDirectory(run.get()).copyTo(out.resolve(name));
-          }
-          part.replace(failure, failure.storedIn(name));
-        }
-      }
-      all.add(part);
+      String suffix = "-shard-" + shard.getValue().shard().number();
+      all.addShard(Observations.read(shard.getKey()), shard.getKey(), out, run -> run + suffix);
     }
     return all;
   }
@@ -189,21 +181,11 @@ public final class HuntNight {
     observed.write(directory);
   }
 
-  /** Assesses the night. If it is complete, it becomes the start of the next one. */
-  public Assessment end(Optional<FollowUps> followUps) throws IOException {
-    if (followUps.isPresent()) {
-      followUps.get().storeExamples(assess(), observed);
+  /** Assesses and stores the night. The next one continues the search of a complete hunt. */
+  Assessment end() throws IOException {
+    if (hunt.record().incompleteness().isEmpty()) {
+      series.state.searches.put(key, SearchProgress.of(hunt));
     }
-    save();
-    Assessment assessment = assess();
-    if (hunt.shard().unsharded() && hunt.record().incompleteness().isEmpty()) {
-      state.save(directory, assessment.ledger(), Map.of(key, SearchProgress.of(hunt)), List.of());
-    }
-    return assessment;
-  }
-
-  private Assessment assess() {
-    return new Assessment(
-        state.ledger().orElse(Ledger.EMPTY), night, observed, hunt.record().acceptanceReasons());
+    return series.end();
   }
 }

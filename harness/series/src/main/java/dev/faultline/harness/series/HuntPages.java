@@ -66,7 +66,7 @@ final class HuntPages {
 
   /** Writes the files. The page ends with the text {@code details}. */
   static void write(SeriesReport report, HuntRecord record, String details) throws IOException {
-    List<TestCase> cases = new ArrayList<>(report.testCases());
+    List<TestCase> cases = new ArrayList<>(report.testCases(_ -> true));
     for (String runs : record.describeSkipped()) {
       cases.add(
           TestCase.skipped("faultline.hunt", runs, Instant.now(), "the time limit was reached"));

@@ -11,7 +11,6 @@ import dev.faultline.harness.scenario.GivenOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
@@ -27,7 +26,6 @@ final class HuntRecorder implements Hunt.Listener {
   private final HuntNight night;
   private final GivenOptions common;
   private final IntSupplier cores;
-  private final Optional<FollowUps> followUps;
   private final CompletableFuture<?> stop;
   private final Duration limit;
   private final long startNanos = System.nanoTime();
@@ -41,7 +39,6 @@ final class HuntRecorder implements Hunt.Listener {
       HuntNight night,
       GivenOptions common,
       IntSupplier cores,
-      Optional<FollowUps> followUps,
       Duration limit,
       CompletableFuture<?> stop) {
     this.hunt = hunt;
@@ -52,10 +49,9 @@ final class HuntRecorder implements Hunt.Listener {
     this.night = night;
     this.common = common;
     this.cores = cores;
-    this.followUps = followUps;
     this.limit = limit;
     this.stop = stop;
-    this.nextFollowUp = FollowUps.latestStart(limit);
+    this.nextFollowUp = limit.minus(FollowUps.shareOf(limit));
   }
 
   @Override
@@ -70,13 +66,14 @@ final class HuntRecorder implements Hunt.Listener {
     }
     recordElapsed();
     display.runEnded(hunt.record().totals());
+    night.series.runsAdded();
     if (System.nanoTime() - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
       save();
     }
     night.sampleCoverage(cores.getAsInt(), /* isLast= */ false);
     Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     if (elapsed.compareTo(nextFollowUp) >= 0) {
-      followUp();
+      night.series.followUp(stop);
       nextFollowUp = elapsed.plus(limit).dividedBy(2); // For the failures that are still to come.
     }
   }
@@ -90,7 +87,7 @@ final class HuntRecorder implements Hunt.Listener {
   /** Called after the last run. */
   void end() throws IOException, EnvironmentException {
     night.sampleCoverage(cores.getAsInt(), /* isLast= */ true);
-    followUp();
+    night.series.followUp(stop);
   }
 
   void save() throws IOException {
@@ -103,11 +100,5 @@ final class HuntRecorder implements Hunt.Listener {
 
   private void recordElapsed() {
     hunt.record().recordElapsed(elapsedBeforeResume.plusNanos(System.nanoTime() - startNanos));
-  }
-
-  private void followUp() throws IOException, EnvironmentException {
-    if (followUps.isPresent()) {
-      night.followUp(followUps.get(), stop);
-    }
   }
 }

@@ -79,13 +79,8 @@ record HuntReport(
    * Writes the reports. A run that was not stored is repeated, which stores it.
    *
    * @param regressions where to add the runs with violations, unless the bug was injected
-   * @param followUps stores the runs that findings still lack
    */
-  HuntOutcome write(
-      Optional<RegressionFile> regressions,
-      HuntNight night,
-      Optional<FollowUps> followUps,
-      Path acceptedFile)
+  HuntOutcome write(Optional<RegressionFile> regressions, HuntNight night, Path acceptedFile)
       throws IOException {
     StringBuilder details = new StringBuilder();
     boolean isInjected =
@@ -135,8 +130,7 @@ record HuntReport(
                         commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
                 hunt.record().exercised().faults().keySet(),
                 ScenarioGenerator.addedFaultKinds(commonOptions));
-    HuntSummary summary =
-        new HuntSummary(hunt, points, findings, gap, omissions, night.end(followUps));
+    HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions, night.end());
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().invalidRuns() == 0) {
       lines.addAll(new MethodCoverageFile(runsDirectory).summary());

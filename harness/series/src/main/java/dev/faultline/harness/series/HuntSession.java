@@ -13,7 +13,6 @@ import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
 import dev.faultline.harness.hunt.RunIndex;
-import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -53,8 +52,8 @@ public final class HuntSession {
 
   private HuntFile huntFile;
 
-  /** The configuration of a hunt in a campaign, and where its last hunt stopped. */
-  record InCampaign(String configuration, Optional<SearchProgress> search) {}
+  /** The configuration of a hunt in a campaign, and the night of that campaign. */
+  record InCampaign(String configuration, Series series) {}
 
   public HuntSession(HuntFile huntFile, HuntOptions options, HuntDisplay display) {
     this(huntFile, options, display, Optional.empty());
@@ -119,10 +118,7 @@ public final class HuntSession {
             new Hunt.Limits(timeLimit, options.runs(), options.untilFound()),
             workers);
     HuntNight night = begin(hunt, given, accepted);
-    Optional<FollowUps> followUps =
-        campaign.isPresent()
-            ? Optional.empty()
-            : Optional.of(night.followUps(given, workers, Optional.of(timeLimit)));
+    night.allowRuns(given, workers, timeLimit, interruption);
     HuntRecorder recorder =
         new HuntRecorder(
             huntFile,
@@ -131,7 +127,6 @@ public final class HuntSession {
             night,
             given,
             unmodified ? workers::parallelism : workers::maxParallelism,
-            followUps,
             timeLimit,
             hunt.stopped());
     hunt.reportTo(recorder);
@@ -172,11 +167,13 @@ public final class HuntSession {
     List<String> resumeArguments =
         interruption.isDone() ? options.resumeArguments() : options.acceptedFileArguments();
     boolean skipsReruns = interruption.isDone() || (unmodified && hunt.isOutOfTime());
+    if (interruption.isDone()) {
+      night.series.forbidRuns();
+    }
     return new HuntReport(display, huntFile, given, out, resumeArguments, skipsReruns)
         .write(
             campaign.isPresent() ? Optional.empty() : Optional.of(regressions),
             night,
-            interruption.isDone() ? Optional.empty() : followUps,
             accepted.file());
   }
 
@@ -238,12 +235,10 @@ public final class HuntSession {
             .map(InCampaign::configuration)
             .orElseGet(() -> HuntNight.seriesOf(given, hunt.excluded())),
         accepted.reasonsByFindingId());
-    HuntNight night = new HuntNight(hunt, out, observed, display::note);
+    HuntNight night =
+        new HuntNight(hunt, out, observed, campaign.map(InCampaign::series), display::note);
     if (isNew) {
-      campaign
-          .map(InCampaign::search)
-          .orElseGet(night::earlierSearch)
-          .ifPresent(search -> search.continueIn(hunt));
+      night.earlierSearch().ifPresent(search -> search.continueIn(hunt));
     }
     return night;
   }

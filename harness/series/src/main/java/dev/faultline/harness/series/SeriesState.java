@@ -4,9 +4,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.hunt.SearchProgress;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.series.Ledger;
 import java.io.IOException;
@@ -17,18 +20,22 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The state that a nightly hunt or campaign keeps between nights: its findings and the progress of
- * its search. It is stored in the directory {@code series-state}.
+ * The state that a nightly hunt or campaign keeps between nights: its findings, a run of each, and
+ * the progress of its search. It is stored in the directory {@code series-state}.
  *
  * <p>The state before the last night is kept too. A night that is repeated or resumed starts from
  * that one again, and so has the same runs and the same new findings.
  */
-public final class SeriesState {
+final class SeriesState {
   private static final String DIRECTORY = "series-state";
   private static final int VERSION = 1;
 
@@ -52,23 +59,33 @@ public final class SeriesState {
       @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
           List<String> executed) {}
 
+  final Map<String, SearchProgress> searches = new TreeMap<>();
+  final Set<String> executed = new TreeSet<>();
+
+  private final Path source;
+  private final Path out;
   private final String name;
   private final String night;
   private final Optional<Stored> start;
 
   /**
-   * Reads the state of the series {@code name} from the results in {@code out}.
+   * Reads the state of the series {@code name} from the results in {@code source}.
    *
+   * @param out the results with which it is saved
    * @param night identifies this night; a repeated night has the same value
    * @param notes receives a warning if the stored state is damaged and therefore ignored
    */
-  public SeriesState(Path out, String name, String night, Consumer<String> notes) {
-    this.name = name;
+  SeriesState(Path source, Path out, String name, String night, Consumer<String> notes) {
+    this.source = source;
+    this.out = out;
+    this.name = URLEncoder.encode(name, StandardCharsets.UTF_8);
     this.night = night;
     this.start =
-        read(currentFile(out), notes)
+        read(currentFile(source), notes)
             .flatMap(last ->
-                last.night.equals(night) ? read(previousFile(out), notes) : Optional.of(last));
+                last.night.equals(night) ? read(previousFile(source), notes) : Optional.of(last));
+    start.ifPresent(each -> searches.putAll(each.searches));
+    start.ifPresent(each -> executed.addAll(each.executed));
   }
 
   private static Optional<Stored> read(Path file, Consumer<String> notes) {
@@ -83,42 +100,59 @@ public final class SeriesState {
   }
 
   /** Returns the file with the state after the latest night. */
-  private Path currentFile(Path out) {
-    return file(out, ".json");
+  private Path currentFile(Path results) {
+    return results.resolve(DIRECTORY).resolve(name + ".json");
   }
 
   /** Returns the file with the state before the latest night. */
-  private Path previousFile(Path out) {
-    return file(out, ".previous.json");
+  private Path previousFile(Path results) {
+    return results.resolve(DIRECTORY).resolve(name + ".previous.json");
   }
 
-  private Path file(Path out, String suffix) {
-    return out.resolve(DIRECTORY).resolve(URLEncoder.encode(name, StandardCharsets.UTF_8) + suffix);
+  private static Path keptRuns(Path results, String series) {
+    return results.resolve(DIRECTORY).resolve("findings").resolve(series);
   }
 
-  public Optional<Ledger> ledger() {
+  Optional<Ledger> ledger() {
     return start.map(Stored::ledger);
   }
 
-  public List<String> executed() {
-    return start.map(Stored::executed).orElse(List.of());
+  /** Returns the directory of the run that earlier nights have kept with {@code finding}. */
+  Optional<Path> keptRun(Ledger.Entry finding) {
+    return finding.keptRun().map(keptRuns(source, name)::resolve).filter(KeptFinding::isIn);
   }
 
-  public Optional<SearchProgress> search(String configuration) {
-    return start.map(each -> each.searches.get(configuration));
+  /** Returns where this night must store the run of {@code finding}; empty if it has none. */
+  Optional<Path> placeFor(Ledger.Entry finding) {
+    return keptRun(finding).or(() -> finding.keptRun().map(keptRuns(out, name)::resolve));
   }
 
-  /** Stores the state after this night in {@code out}. */
-  public void save(
-      Path out, Ledger ledger, Map<String, SearchProgress> searches, List<String> executed)
-      throws IOException {
+  /** Stores the state after this night, and deletes the runs of findings that are gone. */
+  void save(Ledger ledger) throws IOException {
     Path directory = Files.createDirectories(out.resolve(DIRECTORY));
     if (start.isPresent()) {
       JsonFiles.write(previousFile(out), start.get());
     } else {
       Files.deleteIfExists(previousFile(out));
     }
-    JsonFiles.write(currentFile(out), new Stored(VERSION, night, ledger, searches, executed));
+    JsonFiles.write(
+        currentFile(out), new Stored(VERSION, night, ledger, searches, List.copyOf(executed)));
+    Set<String> needed = new TreeSet<>();
+    for (Ledger.Entry each :
+        Iterables.concat(ledger.entries(), ledger().orElse(ledger).entries())) {
+      each.keptRun().ifPresent(needed::add);
+      Optional<Path> run = keptRun(each).filter(_ -> !source.equals(out));
+      if (run.isPresent()) {
+        Path copy = keptRuns(out, name).resolve(each.keptRun().orElseThrow());
+        new RunDirectory(run.get()).copyTo(Files.createDirectories(copy));
+      }
+    }
+    for (String run :
+        Objects.requireNonNullElse(keptRuns(out, name).toFile().list(), new String[0])) {
+      if (!needed.contains(run)) {
+        FileTree.delete(keptRuns(out, name).resolve(run));
+      }
+    }
     for (Path old :
         MoreFiles.listFiles(directory).stream()
             .filter(file -> HUNT_FILE.matcher(String.valueOf(file.getFileName())).matches())
@@ -126,6 +160,7 @@ public final class SeriesState {
             .skip(MAX_HUNT_FILES)
             .toList()) {
       Files.deleteIfExists(old);
+      FileTree.delete(keptRuns(out, MoreFiles.getNameWithoutExtension(old)));
     }
   }
 }

@@ -27,10 +27,11 @@ class ConfigurationsTest {
     assertThat(kindsWithout("power-loss")).containsExactly("kill", "pause");
     assertThat(kindsWithout("kill")).containsExactly("pause");
     assertThat(kindsWithout("pause")).containsExactly("disk");
+    assertThat(kindsWithout("all")).isEmpty();
   }
 
   private static List<String> kindsWithout(String kind) {
-    Reproducer run = Reproducer.of("c", Map.of("seed", "1")).without(new Conditions(List.of(kind)));
+    Reproducer run = Reproducer.of("c", Map.of("seed", "1")).varied(Conditions.of(kind), 0);
     try (RunSetup setup =
         new Configurations(Map.of("c", COMMON)).candidate(run).prepare(Path.of(""))) {
       return setup.request().plan().kinds().stream().map(FaultKind::label).toList();

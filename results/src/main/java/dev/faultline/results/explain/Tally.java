@@ -1,8 +1,7 @@
-package dev.faultline.harness.vary;
+package dev.faultline.results.explain;
 
 import dev.faultline.checkers.Verdict;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.explain.FailureRate;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,0 +1,362 @@
+package dev.faultline.harness.series;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.results.explain.FailureRate;
+import dev.faultline.results.series.Conditions;
+import dev.faultline.results.series.Extent;
+import dev.faultline.results.series.Failure;
+import dev.faultline.results.series.Failure.Basis;
+import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Observations;
+import dev.faultline.results.series.Reproducer;
+import dev.faultline.results.series.Signature;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The experiments that decide which finding one failure belongs to. They record their results in
+ * the night's observations. Not thread-safe.
+ *
+ * <p>If the harm recurs without a fault, the fault is not needed. The opposite proves little,
+ * because leaving a fault out changes the timing of all that follows. Variations of the run then
+ * execute in pairs, with and without the fault, until chance is an unlikely explanation.
+ */
+final class Attribution {
+  private static final double NAMING_SIGNIFICANCE = 0.03;
+
+  // The scores at which a sequential sign test ends. Chance reaches n in about 1 of 2^n tests.
+  private static final int SCORE_OF_KNOWN_NEED = 3;
+  private static final int SCORE_OF_NEW_FAILURE = 6;
+  private static final int SCORE_OF_NEW_NEED = 8;
+  private static final int SCORE_OF_WORSE_BUILD = 10;
+  private static final int PENALTY = 3;
+  private static final int PAIRS_PER_POINT = 4;
+
+  /** Two builds share no beginning of a run, so fewer of their pairs differ. */
+  private static final int PAIRS_PER_POINT_OF_BUILDS = 12;
+
+  /** One side of a pair: returns how much harm a variation has; empty if it did not run. */
+  private interface Arm {
+    Optional<Extent> run(int variation) throws IOException, EnvironmentException;
+  }
+
+  private final Failure failure;
+  private final Replays replays;
+  private final Observations observed;
+  private final BooleanSupplier hasBudget;
+  private final CompletableFuture<?> stop;
+  private final Conditions plannedKinds;
+  private @Nullable Boolean isWorseInReplay;
+
+  Attribution(
+      Failure failure,
+      Replays replays,
+      Observations observed,
+      BooleanSupplier hasBudget,
+      CompletableFuture<?> stop) {
+    this.failure = failure;
+    this.replays = replays;
+    this.observed = observed;
+    this.hasBudget = hasBudget;
+    this.stop = stop;
+    this.plannedKinds = replays.configurations().kindsOf(failure.reproducer());
+  }
+
+  /** Finds the fewest faults with which the harm occurs. The first replay has none at all. */
+  void name() throws IOException, EnvironmentException {
+    Optional<Failure> withoutFaults =
+        sameHarm(execute(failure.reproducer().varied(Configurations.ALL_FAULTS, 0)));
+    Failure smallest = withoutFaults.orElse(failure);
+    int failures = 0;
+    int pairs = -1;
+    while (!isProven(smallest, failures, pairs)
+        && (pairs < 0 || (pairs < PAIRS_PER_POINT * (failures + 1) && hasBudget.getAsBoolean()))) {
+      Optional<Failure> smaller = withFewerFaults(smallest.kinds(), pairs + 1);
+      if (stop.isDone()) {
+        break;
+      } else if (smaller.isPresent()) {
+        smallest = smaller.get();
+        failures = 0;
+        pairs = -1;
+      } else if (++pairs > 0 && withOnly(smallest.kinds(), pairs).isPresent()) {
+        failures++;
+      }
+    }
+    boolean isProven = isProven(smallest, failures, pairs);
+    record(
+        pairs >= 0 || isProven
+            ? smallest.shownBy(isProven ? Basis.PROVEN : Basis.REPLAYED)
+            : smallest);
+  }
+
+  /** Without any one of its faults, the replay and all {@code pairs} have passed. */
+  private static boolean isProven(Failure smallest, int failures, int pairs) {
+    return smallest.kinds().equals(Conditions.NONE)
+        || (pairs > 0
+            && FailureRate.of(failures, pairs).pValueOfExceeding(FailureRate.of(0, pairs + 1))
+                <= NAMING_SIGNIFICANCE);
+  }
+
+  private Optional<Failure> withFewerFaults(Conditions kinds, int variation)
+      throws IOException, EnvironmentException {
+    for (String kind : kinds.independentKinds()) {
+      Optional<Failure> smaller = withOnly(kinds.minus(Conditions.of(kind)), variation);
+      if (smaller.isPresent()) {
+        return smaller;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Tests whether the faults that {@code finding} needs are needed here. If not, the replay becomes
+   * a failure that the finding does not explain.
+   */
+  void checkNeedsOf(Signature finding, boolean isReplayed)
+      throws IOException, EnvironmentException {
+    Conditions needs = finding.needs().kinds();
+    if (isReplayed) {
+      for (String kind : needs.independentKinds()) {
+        withOnly(failure.kinds().minus(Conditions.of(kind)), 0).ifPresent(this::record);
+      }
+    } else if (!needs.equals(Conditions.NONE) && withOnly(Conditions.NONE, 0).isEmpty()) {
+      // The finding may never have needed its faults, so only a failure with others is a new one.
+      withOnly(failure.kinds().minus(needs), 0).ifPresent(this::record);
+      if (needs.equals(failure.kinds())
+          && replays.configurations().simulates(failure.reproducer())
+          && withFewerFaults(needs, 0).isEmpty()
+          && !stop.isDone()) {
+        record(failure.shownBy(Basis.REPLAYED));
+      }
+    }
+  }
+
+  /**
+   * Tests whether the violations remain with only the faults that known findings need. Those that
+   * disappear are another finding. However, a fault that changes only the timing may just help the
+   * known bug, so the failure must then be new in this build.
+   *
+   * @param known the findings that explain the failure
+   * @param oldBuild turns a run into one of the build that had them; empty if there is none
+   */
+  void checkOtherFaults(List<Signature> known, Optional<UnaryOperator<Candidate>> oldBuild)
+      throws IOException, EnvironmentException {
+    List<Signature> hidden =
+        known.stream().filter(each -> known.stream().anyMatch(it -> it.hides(each))).toList();
+    Conditions needs = kindsOf(known.stream().filter(each -> !hidden.contains(each)).toList());
+    Conditions all = failure.kinds();
+    Conditions knownNeeds = kindsOf(hidden);
+    boolean mayBeNew = oldBuild.isPresent() && !needs.includes(all) && isWorseThan(oldBuild.get());
+    List<Conditions> others =
+        all.minus(needs).independentKinds().stream()
+            .map(Conditions::of)
+            .filter(kind -> !kind.changeOnlyTiming() || mayBeNew || knownNeeds.includes(kind))
+            .toList();
+    if (others.isEmpty()) {
+      return;
+    }
+    withOnly(needs, 0).ifPresent(this::record);
+    Conditions proven = needs;
+    if (exceeds(arm(needs))) {
+      for (Conditions kind : others) {
+        int score = knownNeeds.includes(kind) ? SCORE_OF_KNOWN_NEED : SCORE_OF_NEW_NEED;
+        Arm without = arm(all.minus(kind));
+        if (exceeds(without) && dominates(arm(all), without, score, PAIRS_PER_POINT, false)) {
+          proven = proven.plus(kind);
+        }
+      }
+    } else if (!stop.isDone()) {
+      hidden.forEach(observed::addRefuted);
+    }
+    Conditions added = proven.minus(needs);
+    if (!added.equals(Conditions.NONE)
+        && (!added.changeOnlyTiming()
+            || knownNeeds.includes(added)
+            || dominates(
+                ofBuild(run -> run),
+                ofBuild(oldBuild.orElseThrow()),
+                SCORE_OF_NEW_FAILURE,
+                PAIRS_PER_POINT_OF_BUILDS,
+                true))) {
+      recordNeeds(proven);
+    }
+  }
+
+  private static Conditions kindsOf(List<Signature> findings) {
+    return findings.stream()
+        .map(each -> each.needs().kinds())
+        .reduce(Conditions.NONE, Conditions::plus);
+  }
+
+  private void recordNeeds(Conditions needs) throws IOException, EnvironmentException {
+    Optional<Failure> example = Optional.of(failure).filter(it -> it.kinds().equals(needs));
+    for (int variation = 0; example.isEmpty() && variation <= PAIRS_PER_POINT; variation++) {
+      example = withOnly(needs, variation).filter(each -> each.kinds().equals(needs));
+    }
+    boolean isSimulated = replays.configurations().simulates(failure.reproducer());
+    record(example.orElse(failure).shownBy(isSimulated ? Basis.PROVEN : Basis.COMPARED));
+  }
+
+  /** Returns the experiments on a replay with only these {@code needs}, if that has the harm. */
+  Optional<Attribution> reducedTo(Conditions needs) throws IOException, EnvironmentException {
+    return needs.includes(failure.kinds())
+        ? Optional.of(this)
+        : withOnly(needs.kinds(), 0)
+            .map(it -> new Attribution(it, replays, observed, hasBudget, stop));
+  }
+
+  /** Tests whether this build has clearly more violations than the one kept with {@code known}. */
+  void compareBuilds(Ledger.Entry known, UnaryOperator<Candidate> oldBuild)
+      throws IOException, EnvironmentException {
+    List<Extent> present = new ArrayList<>();
+    List<Extent> old = new ArrayList<>();
+    if (isWorseThan(oldBuild)
+        && dominates(
+            collecting(ofBuild(run -> run), present),
+            collecting(ofBuild(oldBuild), old),
+            SCORE_OF_WORSE_BUILD,
+            PAIRS_PER_POINT,
+            false)) {
+      observed.addWorse(
+          known.signature(),
+          "in the same runs, its violations rose from %d to %d".formatted(sum(old), sum(present)));
+    }
+  }
+
+  /** Replays the failure on the old build, once. */
+  private boolean isWorseThan(UnaryOperator<Candidate> oldBuild)
+      throws IOException, EnvironmentException {
+    if (isWorseInReplay == null) {
+      isWorseInReplay = exceeds(ofBuild(oldBuild));
+    }
+    return isWorseInReplay;
+  }
+
+  private static Arm collecting(Arm arm, List<Extent> results) {
+    return variation -> {
+      Optional<Extent> extent = arm.run(variation);
+      extent.ifPresent(results::add);
+      return extent;
+    };
+  }
+
+  private static long sum(List<Extent> extents) {
+    return extents.stream().mapToLong(Extent::violations).sum();
+  }
+
+  /** Returns whether the failure itself has clearly more harm than its replay in {@code arm}. */
+  private boolean exceeds(Arm arm) throws IOException, EnvironmentException {
+    return arm.run(0).filter(failure.extent()::clearlyExceeds).isPresent();
+  }
+
+  /** A sequential sign test. Once it is promising, the budget no longer ends it. */
+  private boolean dominates(
+      Arm one, Arm other, int provingScore, int pairsPerPoint, boolean isPromising)
+      throws IOException, EnvironmentException {
+    int score = 0;
+    for (int pair = 1; score < provingScore; pair++) {
+      boolean mayContinue = isPromising || score > 0 || pair == 1 || hasBudget.getAsBoolean();
+      if (!mayContinue || pair > pairsPerPoint * (score + 1)) {
+        return false;
+      }
+      Optional<Extent> first = one.run(pair);
+      Optional<Extent> second = other.run(pair);
+      if (first.isPresent() && second.isPresent()) {
+        score += first.get().clearlyExceeds(second.get()) ? 1 : 0;
+        score -= second.get().clearlyExceeds(first.get()) ? PENALTY : 0;
+      }
+    }
+    return true;
+  }
+
+  private Arm arm(Conditions kept) {
+    return variation -> extentOf(execute(reproducer(kept, variation)));
+  }
+
+  /** A shared beginning would favor the build that failed, so these variations have none. */
+  private Arm ofBuild(UnaryOperator<Candidate> build) {
+    Reproducer run = failure.reproducer();
+    return variation ->
+        extentOf(
+            execute(
+                run,
+                () -> {
+                  Candidate base = build.apply(replays.configurations().candidate(run));
+                  return variation == 0
+                      ? base
+                      : new NearbyRuns(base.scenario(), base.plan())
+                          .candidate(base.options(), variation);
+                }));
+  }
+
+  /** A run that only has another violation, such as a crash, may have ended before this one. */
+  private Optional<Extent> extentOf(Optional<List<Failure>> run) {
+    return run.filter(all -> all.isEmpty() || sameHarm(run).isPresent())
+        .map(_ -> sameHarm(run).map(Failure::extent).orElse(Extent.NONE));
+  }
+
+  /** Returns the failure of a variation with the {@code kept} faults, unless others preceded it. */
+  private Optional<Failure> withOnly(Conditions kept, int variation)
+      throws IOException, EnvironmentException {
+    return sameHarm(execute(reproducer(kept, variation)))
+        .filter(each -> kept.includes(each.kinds()));
+  }
+
+  private Reproducer reproducer(Conditions kept, int variation) {
+    Reproducer run = failure.reproducer();
+    return run.varied(plannedKinds.plus(failure.kinds()).minus(kept), variation);
+  }
+
+  /** An unspecific symptom, such as a refused compare-and-set, shows any harm that can cause it. */
+  private Optional<Failure> sameHarm(Optional<List<Failure>> run) {
+    Signature own = failure.signature().with(Conditions.NONE);
+    for (Failure each : run.orElse(List.of())) {
+      if (own.explains(each.signature())) {
+        return Optional.of(each.attributedTo(own.with(each.signature().needs())));
+      } else if (each.signature().with(Conditions.NONE).explains(own)) {
+        return Optional.of(each);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Executes {@code run} once. Its violations of other kinds are findings too. */
+  private Optional<List<Failure>> execute(Reproducer run) throws IOException, EnvironmentException {
+    if (replays.results().containsKey(run)) {
+      return Optional.of(replays.results().get(run));
+    }
+    Optional<List<Failure>> failures = execute(run, () -> replays.configurations().candidate(run));
+    failures.ifPresent(all -> replays.results().put(run, all));
+    if (sameHarm(failures).isEmpty()) {
+      failures.ifPresent(others -> others.forEach(this::record));
+    }
+    return failures;
+  }
+
+  private Optional<List<Failure>> execute(Reproducer run, Supplier<Candidate> candidate)
+      throws IOException, EnvironmentException {
+    if (stop.isDone()) {
+      return Optional.empty();
+    }
+    observed.countReplay();
+    return replays.execute(run, candidate, stop);
+  }
+
+  private void record(Failure shown) {
+    if (shown.example().equals(failure.example())) {
+      observed.replace(failure, shown);
+    } else if (shown.basis() != null
+        || observed.failures().stream().noneMatch(it -> it.signature().equals(shown.signature()))) {
+      observed.add(shown);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.faultline.harness.series;
+
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.confirm.FailureRates;
+import dev.faultline.harness.confirm.FixCheck;
+import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.FindingKinds;
+import dev.faultline.results.series.FixEvidence;
+import dev.faultline.results.series.FixProgress;
+import dev.faultline.results.series.Harm;
+import dev.faultline.results.series.Identity;
+import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Signature;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Continues the tests of whether the known findings are fixed.
+ *
+ * @param remainingRuns returns how many more runs the night allows
+ */
+record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
+  /** From this many runs on, the test of a fix gets more than the required ones. */
+  private static final int MIN_THOROUGH_RUNS = 200;
+
+  /**
+   * The findings that did not occur share the runs. For the others, what remains measures the
+   * failure rate in advance, since a build such as that of the bundled server cannot be kept.
+   */
+  void execute(CompletableFuture<?> stop) throws IOException {
+    Map<Boolean, List<Ledger.Entry>> byPresence =
+        series
+            .earlier()
+            .unfixed()
+            .filter(each -> !series.observed.retestsOf(each).showFix() && !mayBeHidden(each))
+            .collect(Collectors.partitioningBy(this::isPresent));
+    for (boolean isPresent : List.of(false, true)) {
+      List<Ledger.Entry> findings = new ArrayList<>(byPresence.getOrDefault(isPresent, List.of()));
+      Collections.rotate(findings, series.night.build().hashCode()); // Each has its turn first.
+      for (int i = 0; i < findings.size() && !stop.isDone(); i++) {
+        long runs = Math.ceilDiv(remainingRuns.getAsLong(), findings.size() - i);
+        Optional<KeptFinding> kept = runs > 0 ? series.kept(findings.get(i)) : Optional.empty();
+        if (kept.isPresent()) {
+          retest(findings.get(i), kept.get(), runs, stop);
+        }
+      }
+    }
+  }
+
+  /** Its retests would fail because of the bug that needs fewer faults. */
+  private boolean mayBeHidden(Ledger.Entry finding) {
+    return series.observed.failures().stream()
+        .anyMatch(each -> each.signature().hides(finding.signature()));
+  }
+
+  /** A failure with further faults may be another bug, so it does not end the retests. */
+  private boolean isPresent(Ledger.Entry finding) {
+    Signature signature = finding.signature();
+    return series.observed.failures().stream()
+        .anyMatch(each ->
+            signature.explains(each.signature()) && signature.needs().includes(each.kinds()));
+  }
+
+  private void retest(
+      Ledger.Entry finding, KeptFinding kept, long maxRuns, CompletableFuture<?> stop)
+      throws IOException {
+    Signature signature = finding.signature();
+    FixProgress progress = series.observed.retestsOf(finding).progress();
+    CompletableFuture<Boolean> end = stop.thenApply(_ -> true);
+    AtomicInteger runs = new AtomicInteger();
+    FixEvidence.Retests soFar;
+    try (var _ = replays.keepLatest()) {
+      FixCheck.Result result =
+          new FixCheck(
+                  kept.run(),
+                  isPresent(finding)
+                      ? Optional.empty()
+                      : Optional.of(kept.onPresentBuild(replays.configurations())),
+                  results -> isOfOthers(results, signature),
+                  replays.runsDirectory())
+              .execute(
+                  progress,
+                  /* isThorough= */ maxRuns >= MIN_THOROUGH_RUNS,
+                  Integer.MAX_VALUE,
+                  replays.workers(),
+                  end,
+                  _ -> {
+                    if (runs.incrementAndGet() >= maxRuns || remainingRuns.getAsLong() <= 0) {
+                      end.complete(true);
+                    }
+                  });
+      FailureRates rates = result.rates();
+      // A build that has had the finding can fail its retests, but its passes mean nothing.
+      soFar =
+          series.isNewBuildFor(finding)
+              ? new FixEvidence.Retests(
+                  result.progress(), rates.exitCode() == ExitCode.VALID, rates.describeForSeries())
+              : new FixEvidence.Retests(
+                  result.progress().withoutNewBuild(), false, "not retested yet");
+      // A configuration that was removed fails no night.
+      if (rates.newBuild().failed() > 0 && replays.configurations().has(kept.reproducer())) {
+        result.failure().ifPresent(run -> addFailure(run, kept, signature));
+      }
+    } catch (UserError | EnvironmentException e) {
+      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+      soFar = new FixEvidence.Retests(progress, false, "it cannot be retested: " + reason);
+    }
+    series.observed.addRetests(signature, soFar, runs.get());
+  }
+
+  private void addFailure(RunReport run, KeptFinding kept, Signature finding) {
+    RunOutcome outcome = RunOutcome.of(kept.run().candidate(), run);
+    replays.failuresOf(outcome, kept.reproducer(), Optional.of(run)).stream()
+        .filter(each -> finding.explains(each.signature().with(finding.needs())))
+        .forEach(each -> series.observed.add(each.attributedTo(finding)));
+  }
+
+  /** Returns whether every harm in {@code results} is that of another known finding. */
+  private boolean isOfOthers(List<CheckResult> results, Signature finding) {
+    List<Identity> symptoms =
+        FindingKinds.allIn(results).stream().map(kind -> new Identity("", "", kind)).toList();
+    return Harm.group(symptoms).keySet().stream()
+        .allMatch(harm ->
+            !harm.equals(finding.harm())
+                && series.earlier().unfixed().anyMatch(it -> it.signature().harm().equals(harm)));
+  }
+}
