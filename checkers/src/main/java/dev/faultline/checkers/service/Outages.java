@@ -81,7 +81,11 @@ public final class Outages {
   public Optional<List<Gap>> find() {
     for (Gap gap : interruptions) {
       // One gap is rarely proof against load shedding, but simultaneous ones on other nodes are.
-      if (isOutage(List.of(gap), interruptions.stream().filter(gap::isSameOrPeer))) {
+      // Much shorter ones are not: any long gap overlaps some by chance.
+      Stream<Gap> peers =
+          interruptions.stream()
+              .filter(each -> gap.isSameOrPeer(each) && 2 * each.totalNanos() >= gap.totalNanos());
+      if (isOutage(List.of(gap), peers)) {
         return Optional.of(List.of(gap));
       }
     }
