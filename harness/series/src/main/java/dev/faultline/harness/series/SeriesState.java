@@ -8,6 +8,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.hunt.SearchProgress;
+import dev.faultline.harness.scenario.StoredBuild;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -147,8 +147,7 @@ final class SeriesState {
         new RunDirectory(run.get()).copyTo(Files.createDirectories(copy));
       }
     }
-    for (String run :
-        Objects.requireNonNullElse(keptRuns(out, name).toFile().list(), new String[0])) {
+    for (String run : StoredBuild.list(keptRuns(out, name))) {
       if (!needed.contains(run)) {
         FileTree.delete(keptRuns(out, name).resolve(run));
       }
