@@ -20,7 +20,7 @@ public final class ServiceEvents {
 
   /**
    * The periods in which simulator faults, an overloaded machine or a backlog disturbed the system.
-   * The rest of the history does not show them, so outages are judged only if it has this event.
+   * The rest of the history does not show them, so outages are checked only if it has this event.
    */
   public static final String DISTURBANCES = "disturbances";
 

@@ -186,7 +186,7 @@ public final class Assessment {
       baseline = Baseline.raised(baseline.raises() + 1).plus(rates, failures);
       increase = Optional.empty();
     } else if (increase.isPresent() && acceptance.isEmpty()) {
-      // Whoever accepts it has seen this rate.
+      // A user who accepts the finding later has seen this rate.
       baseline = Baseline.raised(baseline.raises()).plus(rates, failures);
     } else if (increase.isEmpty() && (known.isEmpty() || !hasOpenSibling(signature))) {
       baseline = baseline.plus(rates, failures);

@@ -34,7 +34,7 @@ public record Failure(
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Basis basis,
     Example example) {
 
-  /** What has shown that a failure needs each of its faults. */
+  /** The kind of evidence that a failure needs each of its faults. */
   public enum Basis {
     /** A replay without the fault passed. That may be chance, since it had another timing. */
     REPLAYED,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record FixEvidence(List<String> badBuilds, Retests retests) {
   static final FixEvidence NONE = new FixEvidence(List.of(), Retests.NONE);
 
-  /** What the retests have shown, and a {@code conclusion} about them for people. */
+  /** The results of the retests, with a {@code conclusion} for the report. */
   public record Retests(FixProgress progress, boolean showFix, String conclusion) {
     static final Retests NONE = new Retests(FixProgress.NONE, false, "not retested yet");
   }

@@ -139,7 +139,7 @@ public final class Observations {
     retestRuns += newRuns;
   }
 
-  /** Notes that {@code finding} harms more than it did, as {@code description} says. */
+  /** Records that {@code finding} has become worse, with a description for the report. */
   public void addWorse(Signature finding, String description) {
     worse.put(finding.id(), description);
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * A finding, as one night reports it.
  *
- * @param acceptingId the identifier that accepts it; a higher rate has one of its own, and an
+ * @param acceptingId the identifier that accepts it; a higher rate has a separate one, and an
  *     accepted finding may have one of an earlier release
  * @param reason explains the status
  * @param rates for the latest nights, this one last

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the night's observations. Not thread-safe.
  *
  * <p>If the harm recurs without a fault, the fault is not needed. The opposite proves little,
- * because leaving a fault out changes the timing of all that follows. Variations of the run then
+ * because leaving a fault out changes the timing of all later events. Variations of the run then
  * execute in pairs, with and without the fault, until chance is an unlikely explanation.
  */
 final class Attribution {

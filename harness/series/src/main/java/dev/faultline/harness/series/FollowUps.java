@@ -254,7 +254,7 @@ final class FollowUps {
     if (finding.harm().namesCause()) {
       return;
     }
-    // What that replay has revealed may explain the other violations.
+    // A finding from that replay may explain the other violations.
     elapsedNanos += System.nanoTime() - startNanos;
     nameNewFailures();
     startNanos = System.nanoTime();

@@ -88,7 +88,7 @@ final class Series {
     return earlier;
   }
 
-  /** Replaces a state that is missing with what earlier results show. */
+  /** Replaces a missing state with a ledger rebuilt from earlier results. */
   void assume(Ledger rebuilt) {
     earlier = rebuilt;
   }
@@ -186,7 +186,7 @@ final class Series {
     if (run.isPresent() && copy.isPresent() && shard.unsharded()) {
       KeptFinding.write(run.get(), stored.reproducer(), copy.get());
     }
-    // A hunt stores one of its own runs for each symptom when it ends, and needs no second one.
+    // When a hunt ends, it stores a planned run for each symptom, so this copy is redundant.
     if (isOffered || example.runs() == 0 || !shard.unsharded()) {
       observed.replace(example, stored);
     } else if (!stored.equals(example)) {
