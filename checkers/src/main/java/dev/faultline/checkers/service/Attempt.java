@@ -122,24 +122,46 @@ public record Attempt(
     return isTransaction() ? stepKeys(invocation, true) : listOf(invocation.key());
   }
 
-  List<String> keyTraits() {
-    return keys().stream().map(key -> "of " + key).toList();
+  List<Trait> keyTraits() {
+    return keys().stream().map(key -> new Trait("key", "of " + key)).toList();
   }
 
-  List<String> valueTraits() {
+  private List<Trait> valueTraits() {
     Json value = isTransaction() ? Json.NULL : invocation.value();
     Map<String, Json> arguments =
         value instanceof Json.Obj named ? named.members() : Map.of("value", value);
     return arguments.entrySet().stream()
         .filter(each -> !each.getValue().equals(Json.NULL))
-        .map(each -> "with " + each.getKey() + "=" + JsonWriter.toString(each.getValue()))
+        .map(each ->
+            new Trait(
+                each.getKey(),
+                "with " + each.getKey() + "=" + JsonWriter.toString(each.getValue())))
         .toList();
   }
 
-  /** Returns the {@linkplain Subject#trait traits} of its keys, its values and its node. */
-  List<String> traits() {
-    return Stream.of(keyTraits(), valueTraits(), List.of("through " + node))
-        .flatMap(List::stream)
+  /** Returns each argument, each pair of arguments or of its key and one, and all together. */
+  List<Trait> argumentTraits() {
+    List<Trait> traits = new ArrayList<>(valueTraits());
+    List<Trait> parts = new ArrayList<>(traits);
+    if (invocation.key() != null) {
+      parts.addAll(0, keyTraits());
+    }
+    for (int second = 1; second < parts.size(); second++) {
+      for (int first = 0; first < second; first++) {
+        traits.add(parts.get(first).and(parts.get(second)));
+      }
+    }
+    if (parts.size() > 2) {
+      parts.stream().reduce(Trait::and).ifPresent(traits::add);
+    }
+    return traits;
+  }
+
+  /** Describes its keys, its values and its node, as in "of k1", "with value=5", "through n1". */
+  List<String> describe() {
+    return Stream.concat(
+            Stream.concat(keyTraits().stream(), valueTraits().stream()).map(Trait::text),
+            Stream.of("through " + node))
         .toList();
   }
 

@@ -50,7 +50,7 @@ public final class Gap {
   Gap(Subject subject, Attempt firstFailure, long servedNanos) {
     this.subject = subject;
     this.startNanos = firstFailure.invokedNanos();
-    this.sharedTraits = new LinkedHashSet<>(firstFailure.traits());
+    this.sharedTraits = new LinkedHashSet<>(firstFailure.describe());
     this.lastFailure = firstFailure;
     this.servedNanos = servedNanos;
   }
@@ -58,7 +58,7 @@ public final class Gap {
   void add(Attempt failure) {
     failures++;
     retries += failure.invocation().isNemesis() ? 1 : 0;
-    sharedTraits.retainAll(failure.traits());
+    sharedTraits.retainAll(failure.describe());
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
   }
 

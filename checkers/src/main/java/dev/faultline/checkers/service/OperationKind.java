@@ -22,7 +22,7 @@ final class OperationKind {
    * Its gap opens if a system that was reliable before the faults fails after the recovery. Single
    * successes do not close it, because they could hide that most requests now fail.
    */
-  final Subject all = new Subject(this, Scope.KIND, "", ServiceView.NEVER);
+  final Subject all = new Subject(this, Scope.KIND, Trait.NONE, ServiceView.NEVER);
 
   final ServingNodes servingNodes = new ServingNodes();
 
@@ -33,7 +33,7 @@ final class OperationKind {
   long successesInGap;
 
   private final Map<String, Subject> nodes = new LinkedHashMap<>();
-  private final Map<String, Subject> arguments = new LinkedHashMap<>();
+  private final Map<Trait, Subject> arguments = new LinkedHashMap<>();
 
   private final Collection<OperationKind> allKinds;
 
@@ -57,11 +57,11 @@ final class OperationKind {
 
   Subject node(String node) {
     return nodes.computeIfAbsent(
-        node, _ -> new Subject(this, Scope.NODE, "through " + node, ServiceView.NEVER));
+        node, _ -> new Subject(this, Scope.NODE, Trait.NONE, ServiceView.NEVER));
   }
 
   /** Starts to track {@code traits}, which are assumed to have worked until {@code nanos}. */
-  void track(Scope scope, List<String> traits, long nanos) {
+  void track(Scope scope, List<Trait> traits, long nanos) {
     traits.forEach(
         each -> arguments.computeIfAbsent(each, _ -> new Subject(this, scope, each, nanos)));
   }
@@ -70,7 +70,10 @@ final class OperationKind {
   List<Subject> argumentsOf(Attempt attempt) {
     return arguments.isEmpty()
         ? List.of()
-        : attempt.traits().stream().filter(arguments::containsKey).map(arguments::get).toList();
+        : Stream.concat(attempt.keyTraits().stream(), attempt.argumentTraits().stream())
+            .filter(arguments::containsKey)
+            .map(arguments::get)
+            .toList();
   }
 
   void succeeded(Attempt success) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Adds up the time that clients have lost in the gaps of a run. An <em>outage</em> is five seconds
@@ -79,16 +78,15 @@ public final class Outages {
 
   /** Returns the gaps of an outage, the latest first. */
   public Optional<List<Gap>> find() {
-    for (Gap gap : interruptions) {
-      // One gap is rarely proof against load shedding, but simultaneous ones on other nodes are.
-      // Much shorter ones are not: any long gap overlaps some by chance.
-      Stream<Gap> peers =
-          interruptions.stream()
-              .filter(each -> gap.isSameOrPeer(each) && 2 * each.totalNanos() >= gap.totalNanos());
-      if (isOutage(List.of(gap), peers)) {
-        return Optional.of(List.of(gap));
-      }
-    }
+    return interruptions.stream()
+        .sorted(Comparator.comparing(gap -> gap.subject.kind.isAnyKind())) // A kind says more.
+        .map(List::of)
+        .filter(this::isOutage)
+        .findFirst()
+        .or(this::findSeries);
+  }
+
+  private Optional<List<Gap>> findSeries() {
     // Gaps that only late answers separate are one slow period, in which the longest counts.
     Map<List<Object>, Gap> longest = new LinkedHashMap<>();
     interruptions.stream()
@@ -104,7 +102,7 @@ public final class Outages {
             .collect(groupingBy(gap -> gap.subject, LinkedHashMap::new, toList()));
     return bySubject.values().stream()
         .flatMap(gaps -> gaps.stream().map(last -> inWindowOf(last, gaps)))
-        .filter(gaps -> isOutage(gaps, gaps.stream()))
+        .filter(this::isOutage)
         .findFirst();
   }
 
@@ -114,9 +112,9 @@ public final class Outages {
         .toList();
   }
 
-  private boolean isOutage(List<Gap> gaps, Stream<Gap> evidence) {
+  private boolean isOutage(List<Gap> gaps) {
     return gaps.stream().mapToLong(this::unexcusedNanos).sum() >= MIN_OUTAGE.toNanos()
-        && evidence.mapToDouble(Outages::chanceOf).reduce(1, (a, b) -> a * b)
+        && gaps.stream().mapToDouble(Outages::chanceOf).reduce(1, (a, b) -> a * b)
             < ServiceRule.SIGNIFICANCE;
   }
 

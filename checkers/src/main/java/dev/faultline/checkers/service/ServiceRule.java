@@ -119,11 +119,10 @@ public final class ServiceRule {
    * that an argument matters, if a value that has failed once almost always fails again.
    */
   private static boolean failsWithSimilarValues(Gap gap) {
-    String argument = gap.subject.trait.split("=", 2)[0] + "=";
     int repeats = 0;
     long recoveries = 0;
     for (Subject value : gap.subject.kind.subjects().toList()) {
-      if (value.trait.startsWith(argument)) {
+      if (value.scope == Scope.VALUE && value.trait.names().equals(gap.subject.trait.names())) {
         repeats +=
             value.gap != null && value.gap.hasLasted(Outages.MIN_OUTAGE)
                 ? value.gap.evidence - 1

@@ -28,6 +28,9 @@ public final class ServiceView {
   /** All kinds together. Clients that wait for a silent node try each kind too rarely. */
   private final OperationKind anyKind = new OperationKind("requests", List.of(), null);
 
+  /** All nodes together. Each may get too few requests to tell an outage from load shedding. */
+  private final Subject cluster = new Subject(anyKind, Scope.NODE, Trait.NONE, NEVER);
+
   /** When the latest request was sent that succeeded promptly, and so came from no backlog. */
   private final Map<Hangs.NodeAndAccess, Long> servedByAccess = new LinkedHashMap<>();
 
@@ -145,6 +148,7 @@ public final class ServiceView {
       failed(kind, attempt);
     } else {
       anyKind.node(attempt.node()).succeeded(attempt);
+      cluster.succeeded(attempt);
       if (!attempt.isFailedComparison()) {
         succeeded(kind, attempt);
       }
@@ -197,15 +201,15 @@ public final class ServiceView {
       boolean isReplaced = kind.hasEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
-      Gap common =
-          isReplaced || node.successes == 0 ? null : anyKind.node(failure.node()).failed(failure);
-      if (common != null) {
-        addEvidence(common, failure, isExcused);
+      if (!isReplaced && node.successes > 0) {
+        Stream.of(anyKind.node(failure.node()), cluster)
+            .flatMap(wider -> Stream.ofNullable(wider.failed(failure)))
+            .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
     kind.track(Scope.KEY, failure.keyTraits(), failure.invokedNanos());
     if (blamesArguments) {
-      kind.track(Scope.VALUE, failure.valueTraits(), failure.invokedNanos());
+      kind.track(Scope.VALUE, failure.argumentTraits(), failure.invokedNanos());
     }
     for (Subject argument : kind.argumentsOf(failure)) {
       Gap gap = argument.failed(failure);

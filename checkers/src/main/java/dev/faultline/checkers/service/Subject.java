@@ -2,7 +2,7 @@ package dev.faultline.checkers.service;
 
 import org.jspecify.annotations.Nullable;
 
-/** The requests of one kind of operation that share a node, a key or a value, or all of them. */
+/** The requests of one kind of operation that share a node, a key or arguments, or all of them. */
 final class Subject {
   enum Scope {
     KIND,
@@ -17,8 +17,8 @@ final class Subject {
   final OperationKind kind;
   final Scope scope;
 
-  /** The property that its requests share, such as "through n1", "of k1" or "with amount=5". */
-  final String trait;
+  /** The key or the arguments that its requests share, if it {@link #isArgument}. */
+  final Trait trait;
 
   long successes;
 
@@ -37,7 +37,7 @@ final class Subject {
   private long sampledFailures;
   private long sampledSuccesses;
 
-  Subject(OperationKind kind, Scope scope, String trait, long servedNanos) {
+  Subject(OperationKind kind, Scope scope, Trait trait, long servedNanos) {
     this.kind = kind;
     this.scope = scope;
     this.trait = trait;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -70,6 +71,7 @@ class GeneratedOutagesTest {
     "20, 60, 5, true",
     "4, 60, 1, false",
     "1.5, 5, 1, false",
+    "2.2, 5, 1, true",
     "7, 60, 8, false",
     "6, 60, 1, true",
     "15, 60, 10, true"
@@ -106,6 +108,37 @@ class GeneratedOutagesTest {
       }
 
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
+    }
+  }
+
+  /** No single node has enough failures to rule out chance, but all together have. */
+  @Test
+  void anOutageOfAllNodesIsToldFromLoadShedding() {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int client = 0; client < 6; client++) {
+        for (long now = 0; now < 30_000; now += random.nextInt(1, 80)) {
+          String node = "n" + client % 3;
+          Event call =
+              new Event(
+                  now * MILLISECOND,
+                  client,
+                  EventType.INVOKE,
+                  "read",
+                  null,
+                  Json.NULL,
+                  node,
+                  null,
+                  null);
+          boolean isOut = now > 10_000 && now < 18_000;
+          now += isOut ? TIMEOUT : 1;
+          OperationError error = new OperationError(isOut ? "timeout" : "http-503", "", true);
+          Event end = isOut || random.nextBoolean() ? call.fail(error) : call.ok(Json.NULL);
+          events.addAll(List.of(call, end.at(now * MILLISECOND)));
+        }
+      }
+      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(1);
     }
   }
 

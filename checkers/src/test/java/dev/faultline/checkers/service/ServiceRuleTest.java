@@ -27,6 +27,8 @@ class ServiceRuleTest {
     OUTAGE_BEFORE_A_PAUSE("order kept failing"),
     OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
     ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
+    ONE_COMBINATION_ALWAYS_FAILS("order with item=3 with size=2 kept failing"),
+    OUTAGE_WITH_LOAD_SHEDDING("kept failing"),
     LASTING_RELAPSE_SOON_AFTER_A_FAULT("order kept failing"),
     ELECTION(null),
     OUTAGE_DURING_A_FAULT(null),
@@ -44,7 +46,7 @@ class ServiceRuleTest {
       this.report = report;
     }
 
-    boolean fails(double second, int node, int item, SplittableRandom random) {
+    boolean fails(double second, int node, int item, int size, SplittableRandom random) {
       boolean isInPeriod = second >= 10 && second < 18;
       return switch (this) {
         case OUTAGE,
@@ -55,6 +57,8 @@ class ServiceRuleTest {
             isInPeriod;
         case OUTAGE_OF_ONE_NODE -> isInPeriod && node == 2;
         case ONE_ITEM_ALWAYS_FAILS -> item == 3;
+        case ONE_COMBINATION_ALWAYS_FAILS -> item == 3 && size == 2;
+        case OUTAGE_WITH_LOAD_SHEDDING -> isInPeriod || random.nextInt(4) > 0;
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
         case SLOW_RECOVERY -> second >= 8 && second < 25;
         case RELAPSE_SOON_AFTER_A_FAULT -> isInPeriod;
@@ -158,10 +162,14 @@ class ServiceRuleTest {
       }
       int node = random.nextInt(1, 4);
       int item = random.nextInt(10);
-      Json value = new Json.Obj(Map.of("id", Json.of(tick))).with("item", Json.of(item));
+      int size = random.nextInt(5);
+      Json value =
+          new Json.Obj(Map.of("id", Json.of(tick)))
+              .with("item", Json.of(item))
+              .with("size", Json.of(size));
       Event order =
           new Event(now, 0, EventType.INVOKE, "order", null, value, "n" + node, null, null);
-      boolean fails = story.fails((double) tick / SECOND, node, item, random);
+      boolean fails = story.fails((double) tick / SECOND, node, item, size, random);
       history.append(order);
       history.append((fails ? order.fail(error) : order.ok(value)).at(now + 1));
     }
