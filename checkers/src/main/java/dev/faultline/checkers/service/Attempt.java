@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.service.Subject.Scope;
 import dev.faultline.checkers.stats.Rejections;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ public record Attempt(
   }
 
   List<Trait> keyTraits() {
-    return keys().stream().map(key -> new Trait("key", "of " + key)).toList();
+    return keys().stream().map(key -> new Trait(Scope.KEY, "key", "of " + key)).toList();
   }
 
   private List<Trait> valueTraits() {
@@ -134,13 +135,14 @@ public record Attempt(
         .filter(each -> !each.getValue().equals(Json.NULL))
         .map(each ->
             new Trait(
+                Scope.VALUE,
                 each.getKey(),
                 "with " + each.getKey() + "=" + JsonWriter.toString(each.getValue())))
         .toList();
   }
 
   /** Returns each argument, each pair of arguments or of its key and one, and all together. */
-  List<Trait> argumentTraits() {
+  private List<Trait> argumentTraits() {
     List<Trait> traits = new ArrayList<>(valueTraits());
     List<Trait> parts = new ArrayList<>(traits);
     if (invocation.key() != null) {
@@ -154,6 +156,15 @@ public record Attempt(
     if (parts.size() > 2) {
       parts.stream().reduce(Trait::and).ifPresent(traits::add);
     }
+    return traits;
+  }
+
+  /** Returns the traits of its keys and arguments, each alone and together with its node. */
+  List<Trait> traits() {
+    List<Trait> traits = new ArrayList<>(keyTraits());
+    traits.addAll(argumentTraits());
+    Trait through = new Trait(Scope.SHARD, "node", "through " + node);
+    traits.addAll(traits.stream().map(through::and).toList());
     return traits;
   }
 

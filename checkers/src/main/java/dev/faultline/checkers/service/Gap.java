@@ -102,7 +102,7 @@ public final class Gap {
    * arrival, so the last waits count only if the node answered nothing at all meanwhile.
    */
   long totalNanos() {
-    return lostNanos + (subject.kind.isAnyKind() ? lastWaitNanos : 0);
+    return lostNanos + (subject.kind.isAnyKind() && !subject.isArgument() ? lastWaitNanos : 0);
   }
 
   /** Returns when its last failure outside of faults completed. */

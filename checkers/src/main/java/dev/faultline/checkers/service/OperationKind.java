@@ -16,18 +16,32 @@ final class OperationKind {
   /** The successes in a row that show that a node no longer fails most requests. */
   private static final int RELIABLE_STREAK = 10;
 
+  /**
+   * If nodes refuse the shards that they do not hold, there are never so many without a relapse.
+   */
+  private static final int UNSHARDED_STREAK = 100;
+
   final String name;
 
   /**
    * Its gap opens if a system that was reliable before the faults fails after the recovery. Single
    * successes do not close it, because they could hide that most requests now fail.
    */
-  final Subject all = new Subject(this, Scope.KIND, Trait.NONE, ServiceView.NEVER);
+  final Subject all = new Subject(this, Trait.KIND, ServiceView.NEVER);
+
+  /** All nodes together. Each may get too few requests to rule out chance, or lead only briefly. */
+  final Subject cluster = new Subject(this, Trait.NODE, ServiceView.NEVER);
 
   final ServingNodes servingNodes = new ServingNodes();
 
   /** The unexcused failures that directly followed a success through the same node. */
   long relapses;
+
+  /** The successes outside of faults since the last relapse. */
+  private int successesSinceRelapse;
+
+  /** Whether the nodes have shown that each of them serves all keys and arguments. */
+  private boolean isUnsharded;
 
   /** The successes during the gap of {@link #all}. */
   long successesInGap;
@@ -51,35 +65,47 @@ final class OperationKind {
     return Objects.requireNonNullElse(anyKind, this).node(node).sampledFailureRate();
   }
 
+  /** Returns how often a failure follows a success. Of all kinds, the worst one counts. */
+  double relapseRate(long excluded) {
+    return isAnyKind()
+        ? allKinds.stream().mapToDouble(kind -> kind.relapseRate(0)).max().orElse(1)
+        : (relapses - excluded + 1.0) / (all.successes + 2);
+  }
+
   boolean isAnyKind() {
     return anyKind == null;
   }
 
   Subject node(String node) {
-    return nodes.computeIfAbsent(
-        node, _ -> new Subject(this, Scope.NODE, Trait.NONE, ServiceView.NEVER));
+    return nodes.computeIfAbsent(node, _ -> new Subject(this, Trait.NODE, ServiceView.NEVER));
   }
 
-  /** Starts to track {@code traits}, which are assumed to have worked until {@code nanos}. */
-  void track(Scope scope, List<Trait> traits, long nanos) {
-    traits.forEach(
-        each -> arguments.computeIfAbsent(each, _ -> new Subject(this, scope, each, nanos)));
+  /** Starts to track {@code traits}, which are assumed to have worked until {@code failure}. */
+  void track(List<Trait> traits, Attempt failure) {
+    traits.stream()
+        .filter(each -> isUnsharded || each.scope() != Scope.SHARD)
+        .forEach(each ->
+            arguments.computeIfAbsent(each, _ -> new Subject(this, each, failure.invokedNanos())));
   }
 
-  /** Returns the tracked keys and values that {@code attempt} has. */
-  List<Subject> argumentsOf(Attempt attempt) {
-    return arguments.isEmpty()
-        ? List.of()
-        : Stream.concat(attempt.keyTraits().stream(), attempt.argumentTraits().stream())
-            .filter(arguments::containsKey)
-            .map(arguments::get)
-            .toList();
+  /** Notes a failure that directly followed a success through its node. */
+  void relapsed(List<Trait> traits, Attempt failure) {
+    relapses++;
+    successesSinceRelapse = 0;
+    track(traits, failure);
   }
 
-  void succeeded(Attempt success) {
+  /** Returns the subjects of those {@code traits} that are tracked. */
+  List<Subject> argumentsWith(List<Trait> traits) {
+    return traits.stream().map(arguments::get).filter(Objects::nonNull).toList();
+  }
+
+  void succeeded(Attempt success, List<Trait> traits, boolean isDisturbed) {
+    isUnsharded |= !isDisturbed && !isAnyKind() && ++successesSinceRelapse >= UNSHARDED_STREAK;
     Subject node = node(success.node());
     node.succeeded(success);
-    argumentsOf(success).forEach(argument -> argument.succeeded(success));
+    cluster.succeeded(success);
+    argumentsWith(traits).forEach(argument -> argument.succeeded(success));
     all.successes++;
     all.gap = node.streak >= RELIABLE_STREAK ? null : all.gap;
     successesInGap = all.gap == null ? 0 : successesInGap + 1;
@@ -129,6 +155,7 @@ final class OperationKind {
   /** Returns the open gaps, except those of nodes whose place another node has taken. */
   Stream<Gap> gaps() {
     return subjects()
+        .filter(subject -> subject.scope != Scope.SHARD)
         .map(subject -> subject.gap)
         .filter(Objects::nonNull)
         .filter(gap ->

@@ -108,7 +108,7 @@ public final class ServiceRule {
       // Simultaneous gaps of nodes add up. Among many kinds, a few would coincide by chance.
       case NODE ->
           Gap.probabilityOf(others.stream().filter(gap::isSameOrPeer).toList()) < SIGNIFICANCE;
-      case KEY, VALUE ->
+      case KEY, VALUE, SHARD ->
           Gap.probabilityOf(List.of(gap)) < SIGNIFICANCE
               || (gap.evidence > 1 && failsWithSimilarValues(gap));
     };

@@ -26,10 +26,7 @@ public final class ServiceView {
   final Map<String, OperationKind> kinds = new LinkedHashMap<>();
 
   /** All kinds together. Clients that wait for a silent node try each kind too rarely. */
-  private final OperationKind anyKind = new OperationKind("requests", List.of(), null);
-
-  /** All nodes together. Each may get too few requests to tell an outage from load shedding. */
-  private final Subject cluster = new Subject(anyKind, Scope.NODE, Trait.NONE, NEVER);
+  private final OperationKind anyKind = new OperationKind("requests", kinds.values(), null);
 
   /** When the latest request was sent that succeeded promptly, and so came from no backlog. */
   private final Map<Hangs.NodeAndAccess, Long> servedByAccess = new LinkedHashMap<>();
@@ -147,9 +144,11 @@ public final class ServiceView {
     if (attempt.isFailure()) {
       failed(kind, attempt);
     } else {
-      anyKind.node(attempt.node()).succeeded(attempt);
-      cluster.succeeded(attempt);
+      // Arguments are tracked only after a relapse, so most runs need not format them.
+      List<Trait> traits = anyKind.relapses > 0 ? attempt.traits() : attempt.keyTraits();
+      anyKind.succeeded(attempt, traits, /* isDisturbed= */ !activeFaults.isEmpty());
       if (!attempt.isFailedComparison()) {
+        kind.succeeded(attempt, traits, /* isDisturbed= */ !activeFaults.isEmpty());
         succeeded(kind, attempt);
       }
     }
@@ -157,7 +156,6 @@ public final class ServiceView {
   }
 
   private void succeeded(OperationKind kind, Attempt success) {
-    kind.succeeded(success);
     if (success.latencyNanos() < Outages.MIN_INTERRUPTION_NANOS) {
       servedByAccess.merge(accessOf(success), success.invokedNanos(), Math::max);
     }
@@ -191,7 +189,6 @@ public final class ServiceView {
             && !failure.isTransaction()
             && node.gap == null
             && node.lastSuccessNanos > lastDisturbedNanos;
-    kind.relapses += blamesArguments ? 1 : 0;
     node.streak = failure.foundLockHeld() ? node.streak : 0;
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
@@ -202,19 +199,22 @@ public final class ServiceView {
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
-        Stream.of(anyKind.node(failure.node()), cluster)
+        Stream.of(kind.cluster, anyKind.node(failure.node()), anyKind.cluster)
             .flatMap(wider -> Stream.ofNullable(wider.failed(failure)))
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
-    kind.track(Scope.KEY, failure.keyTraits(), failure.invokedNanos());
-    if (blamesArguments) {
-      kind.track(Scope.VALUE, failure.argumentTraits(), failure.invokedNanos());
-    }
-    for (Subject argument : kind.argumentsOf(failure)) {
-      Gap gap = argument.failed(failure);
-      if (gap != null && blamesArguments) {
-        addEvidence(gap, failure, false);
+    kind.track(failure.keyTraits(), failure);
+    List<Trait> traits = failure.traits();
+    for (OperationKind each : List.of(kind, anyKind)) {
+      if (blamesArguments) {
+        each.relapsed(traits, failure);
+      }
+      for (Subject argument : each.argumentsWith(traits)) {
+        Gap gap = argument.failed(failure);
+        if (gap != null && blamesArguments) {
+          addEvidence(gap, failure, false);
+        }
       }
     }
     boolean mustBeReliable =

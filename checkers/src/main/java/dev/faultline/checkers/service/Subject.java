@@ -8,7 +8,9 @@ final class Subject {
     KIND,
     NODE,
     KEY,
-    VALUE
+    VALUE,
+    /** A key or arguments, through one node. Follow-ups do not test it, since roles may move. */
+    SHARD
   }
 
   /** Only so many failures of each gap count towards the usual rate, so that outages do not. */
@@ -37,15 +39,15 @@ final class Subject {
   private long sampledFailures;
   private long sampledSuccesses;
 
-  Subject(OperationKind kind, Scope scope, Trait trait, long servedNanos) {
+  Subject(OperationKind kind, Trait trait, long servedNanos) {
     this.kind = kind;
-    this.scope = scope;
+    this.scope = trait.scope();
     this.trait = trait;
     this.servedNanos = servedNanos;
   }
 
   boolean isArgument() {
-    return scope == Scope.KEY || scope == Scope.VALUE;
+    return scope != Scope.KIND && scope != Scope.NODE;
   }
 
   void succeeded(Attempt success) {
@@ -77,7 +79,7 @@ final class Subject {
   /** Returns the probability that a request fails while the system works, as with load shedding. */
   double failureRateOutside(Gap excluded) {
     return isArgument()
-        ? (kind.relapses - excluded.evidence + 1.0) / (kind.all.successes + 2)
+        ? kind.relapseRate(excluded.evidence)
         : Math.max(sampledFailureRate(), kind.commonFailureRate(excluded.lastFailure().node()));
   }
 

@@ -1,15 +1,21 @@
 package dev.faultline.checkers.service;
 
+import dev.faultline.checkers.service.Subject.Scope;
+
 /**
- * What some requests have in common.
+ * A key, arguments or a node that some requests have in common.
  *
  * @param names the arguments that it fixes, such as "amount"
  * @param text the same with their values, such as "with amount=5"
  */
-record Trait(String names, String text) {
-  static final Trait NONE = new Trait("", "");
+record Trait(Scope scope, String names, String text) {
+  static final Trait KIND = new Trait(Scope.KIND, "", "");
+  static final Trait NODE = new Trait(Scope.NODE, "", "");
 
   Trait and(Trait other) {
-    return new Trait(names + " " + other.names, text + " " + other.text);
+    return new Trait(
+        scope == Scope.SHARD ? scope : Scope.VALUE,
+        names + " " + other.names,
+        text + " " + other.text);
   }
 }

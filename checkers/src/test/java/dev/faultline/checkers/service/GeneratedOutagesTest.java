@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Generates the histories of a node whose verdict is known by construction. The system property
@@ -108,6 +109,75 @@ class GeneratedOutagesTest {
       }
 
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
+    }
+  }
+
+  /** Only one node at a time serves a key, but all of them serve a query. */
+  @ParameterizedTest
+  @CsvSource({"2000, 0, true", "500, 0, false", "0, 12000, true", "0, 0, false"})
+  void refusalsByOtherNodesDoNotHideAnOutage(
+      int electionMillis, int lostKeyMillis, boolean isReported) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 30_000; now += 5) {
+        int node = random.nextInt(3);
+        int key = random.nextInt(6);
+        String f = List.of("read", "write", "cas", "query").get(random.nextInt(4));
+        int owner = (electionMillis > 0 ? now / 5_000 : key) % 3;
+        boolean isOut =
+            (now > 5_000 && now % 5_000 < electionMillis)
+                || (key == 3 && now > 9_000 && now < 9_000 + lostKeyMillis);
+        boolean isQuery = f.equals("query");
+        Event call =
+            new Event(
+                now * MILLISECOND,
+                0,
+                EventType.INVOKE,
+                f,
+                isQuery ? null : "k" + key,
+                Json.NULL,
+                "n" + node,
+                null,
+                null);
+        Event end =
+            isQuery || (node == owner && !isOut)
+                ? call.ok(Json.NULL)
+                : call.fail(new OperationError("http-503", "", true));
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
+    }
+  }
+
+  /** Frequent queries must not make the refusals of a rare operation look unusual. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRareOperationMayBeShardedOrShed(boolean isSharded) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 60_000; now += 4) {
+        int node = random.nextInt(3);
+        int key = random.nextInt(12);
+        boolean isQuery = random.nextInt(15) > 0;
+        Event call =
+            new Event(
+                now * MILLISECOND,
+                0,
+                EventType.INVOKE,
+                isQuery ? "query" : "write",
+                isQuery ? null : "k" + key,
+                Json.NULL,
+                "n" + node,
+                null,
+                null);
+        boolean isRefused = !isQuery && (isSharded ? key % 3 == node : random.nextInt(10) < 7);
+        Event end =
+            isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).isEmpty();
     }
   }
 

@@ -28,6 +28,10 @@ class ServiceRuleTest {
     OUTAGE_OF_ONE_NODE("order through n2 kept failing"),
     ONE_ITEM_ALWAYS_FAILS("order with item=3 kept failing"),
     ONE_COMBINATION_ALWAYS_FAILS("order with item=3 with size=2 kept failing"),
+    ONE_ITEM_FAILS_ON_ONE_NODE("order with item=3 through n2 kept failing"),
+    ONE_COMBINATION_FAILS_ON_ONE_NODE("order with item=3 with size=2 through n2 kept failing"),
+    EACH_NODE_LACKS_A_SHARD(null),
+    SHARDS_MOVE(null),
     OUTAGE_WITH_LOAD_SHEDDING("kept failing"),
     LASTING_RELAPSE_SOON_AFTER_A_FAULT("order kept failing"),
     ELECTION(null),
@@ -58,6 +62,10 @@ class ServiceRuleTest {
         case OUTAGE_OF_ONE_NODE -> isInPeriod && node == 2;
         case ONE_ITEM_ALWAYS_FAILS -> item == 3;
         case ONE_COMBINATION_ALWAYS_FAILS -> item == 3 && size == 2;
+        case ONE_ITEM_FAILS_ON_ONE_NODE -> second > 5 && second < 22 && item == 3 && node == 2;
+        case ONE_COMBINATION_FAILS_ON_ONE_NODE -> second > 3 && item == 3 && size == 2 && node == 2;
+        case EACH_NODE_LACKS_A_SHARD -> item % 3 + 1 == node;
+        case SHARDS_MOVE -> (item + (second < 10 ? 0 : 1)) % 3 + 1 != node;
         case OUTAGE_WITH_LOAD_SHEDDING -> isInPeriod || random.nextInt(4) > 0;
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
         case SLOW_RECOVERY -> second >= 8 && second < 25;
@@ -161,8 +169,8 @@ class ServiceRuleTest {
         history.append(nemesis(now, tick == 8 * SECOND ? "start" : "stop", fault));
       }
       int node = random.nextInt(1, 4);
-      int item = random.nextInt(10);
-      int size = random.nextInt(5);
+      int item = random.nextInt(story == Story.ONE_COMBINATION_FAILS_ON_ONE_NODE ? 5 : 10);
+      int size = random.nextInt(3);
       Json value =
           new Json.Obj(Map.of("id", Json.of(tick)))
               .with("item", Json.of(item))
