@@ -78,7 +78,7 @@ public record SimulatorFaultOptions(
               "disk-model",
               "NAME",
               DiskModel.ALL.label(),
-              "File system whose power losses are simulated: ext4, xfs, btrfs or all. ",
+              "File system whose power losses are simulated: ext4, xfs, btrfs or all",
               (given, _) ->
                   ScenarioKey.parseChoice(given.text(), DiskModel.values(), DiskModel::label),
               model -> model == DiskModel.ALL ? "" : model.label())
