@@ -32,6 +32,11 @@ public record CheckOutcome(
     return new CheckOutcome(findings, validSummary, unknownReason, details.with(name, detail));
   }
 
+  /** Returns a copy with the {@linkplain CheckResult#violationCount number of violations}. */
+  public CheckOutcome withViolationCount(Json count) {
+    return findings.isEmpty() ? this : with(CheckResult.VIOLATION_COUNT, count);
+  }
+
   /**
    * Converts this to the result of the named checker, which started when {@code System.nanoTime()}
    * was {@code startNanos}.

@@ -4,7 +4,9 @@ import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.Origin;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The result of running one checker on one recording.
@@ -42,6 +44,12 @@ public record CheckResult(
 
   /** The key in {@code details} for the ignored fields, and for an inferred unit of time. */
   public static final String LAYOUT = "layout";
+
+  /**
+   * The key in {@code details} for the {@link #violationCount}: a number, or an object with one for
+   * each kind. Absent if there are no violations.
+   */
+  public static final String VIOLATION_COUNT = "violationCount";
 
   public CheckResult {
     findings = List.copyOf(findings);
@@ -107,6 +115,22 @@ public record CheckResult(
     Json.Obj marked = details.with(MISSING_EVIDENCE, Json.of(true));
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), marked, elapsedNanos, peakBytes);
+  }
+
+  /**
+   * Returns how many keys, values or operations have a violation of a kind that {@code isIncluded}.
+   * A checker that does not count by kind returns its total.
+   */
+  public long violationCount(Predicate<String> isIncluded) {
+    if (Members.member(details, VIOLATION_COUNT) instanceof Json.Obj byKind) {
+      // One operation can have several kinds of violation.
+      return byKind.members().keySet().stream()
+          .filter(isIncluded)
+          .mapToLong(kind -> Members.number(byKind, kind))
+          .max()
+          .orElse(0);
+    }
+    return Math.max(violations().size(), Members.number(details, VIOLATION_COUNT));
   }
 
   /** Returns the findings that are violations, most severe first. */

@@ -14,6 +14,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.Synonyms;
+import dev.faultline.checkers.json.Json;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
             tracker.unsupportedReason == null ? unknownReason : tracker.unsupportedReason)
         .with(noun + "s", tracker.acknowledgedAdditionCount())
         .with("finalReads", reads.size())
+        .withViolationCount(Json.of(tracker.missingElements))
         .toResult(name, startNanos)
         .dependingOnDurations(recording.history());
   }
@@ -175,6 +177,7 @@ public record EventualChecker(String name, Duration convergenceTime) implements 
     final FindingFactory findingFactory;
     final List<Finding> findings = new ArrayList<>();
 
+    long missingElements;
     @Nullable String unsupportedReason;
 
     /** Why a final read could not be checked. The findings still hold. */

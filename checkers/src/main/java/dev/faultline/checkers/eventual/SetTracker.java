@@ -156,6 +156,7 @@ final class SetTracker extends StateTracker {
     if (lost.isEmpty()) {
       return;
     }
+    missingElements += lost.size();
     Json value = lost.getFirst().getKey().value();
     ElementState state = lost.getFirst().getValue();
     boolean confirmedByRead = isRead(history.f(state.confirmedEvent));

@@ -140,6 +140,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
             .with("duplicates", duplicates)
             .with("jumpsOfSubscribers", consumers.jumps)
             .with("anomalies", violations.countsByAnomaly())
+            .withViolationCount(violations.countsByAnomaly())
             .toResult(NAME, startNanos);
     return unread != null && result.verdict() instanceof Verdict.Valid
         ? result.withoutEvidence(unread)

@@ -15,6 +15,7 @@ import dev.faultline.checkers.linearizability.operations.RegisterSpace;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -220,16 +221,36 @@ final class KeyEvidence {
    * can occur even in a linearizable history.
    */
   public Optional<Finding> ofLoss(Limits limits) {
-    boolean isDrained =
-        keyHistory.model() instanceof UnorderedQueue
-            && Arrays.stream(keyHistory.invocations())
-                .anyMatch(invocation -> UnorderedQueue.isDrain(keyHistory.history().f(invocation)));
-    return isDrained
+    return isDrained()
         ? UnorderedQueue.findLoss(
                 nonFailedOperations(limits),
                 new OperationFormatter(keyHistory.history(), keyHistory.model(), false))
             .map(lost -> finding(List.of(), lost.additionalOperations().getLast(), lost, false))
         : Optional.empty();
+  }
+
+  /** Counts the lost values and garbage reads of an invalid set, drained queue or register. */
+  Map<ObjectAnomaly, Long> countHarm(Limits limits) {
+    try {
+      if (keyHistory.invocations().length * BYTES_PER_OPERATION > limits.memoryBytes()) {
+        return Map.of();
+      }
+      List<TimedOperation> all = nonFailedOperations(limits);
+      if (keyHistory.model() instanceof SetOfValues) {
+        return Map.of(ObjectAnomaly.LOST_WRITE, SetOfValues.countLost(all));
+      }
+      return isDrained()
+          ? Map.of(ObjectAnomaly.LOST_WRITE, UnorderedQueue.countLost(all))
+          : RegisterHarm.count(keyHistory.model(), all);
+    } catch (BudgetExceededException | OutOfMemoryError _) {
+      return Map.of(); // The violation is proven without its size.
+    }
+  }
+
+  private boolean isDrained() {
+    return keyHistory.model() instanceof UnorderedQueue
+        && Arrays.stream(keyHistory.invocations())
+            .anyMatch(invocation -> UnorderedQueue.isDrain(keyHistory.history().f(invocation)));
   }
 
   private List<TimedOperation> nonFailedOperations(Limits limits) {

@@ -236,6 +236,7 @@ final class ParallelKeyCheck {
         report.addResult(key);
         if (loss.isPresent()) {
           report.lost(loss.get());
+          report.addHarm(evidence.countHarm(limits));
           return;
         }
         report.addRedeliveries(evidence.redeliveries(limits));
@@ -261,6 +262,7 @@ final class ParallelKeyCheck {
                   (kept, states) -> report.addShrinkStats(rank, kept, states)),
               rank);
         }
+        report.addHarm(evidence.countHarm(limits));
         report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }

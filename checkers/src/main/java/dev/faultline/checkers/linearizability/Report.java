@@ -7,6 +7,7 @@ import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,6 +57,7 @@ final class Report {
   private boolean anyOperationCompleted;
   private long redeliveries;
   private int violatingKeyCount;
+  private final Map<String, Long> harmByKind = new TreeMap<>();
   private int undecidedKeyCount;
   private @Nullable String firstUnknownReason;
   private long totalStatesExplored;
@@ -90,6 +92,23 @@ final class Report {
       case SearchResult.NotLinearizable _ -> violatingKeyCount++;
       case SearchResult.BudgetExceeded exceeded -> addUnknown(budgetExceededReason(key, exceeded));
     }
+  }
+
+  /** Adds the operations that an invalid key has harmed. */
+  synchronized void addHarm(Map<ObjectAnomaly, Long> counts) {
+    counts.forEach((kind, count) -> harmByKind.merge(kind.word(), count, Long::sum));
+  }
+
+  /** Where operations are not counted, the explained keys are a sample of the invalid ones. */
+  private Json violationCounts() {
+    List<Finding> sample = findings();
+    Map<String, Long> counts = new TreeMap<>();
+    sample.forEach(each -> counts.merge(each.kind(), (long) violatingKeyCount, Long::sum));
+    counts.replaceAll((_, keys) -> Math.ceilDiv(keys, sample.size()));
+    harmByKind.forEach((kind, count) -> counts.merge(kind, count, Math::max));
+    Map<String, Json> members = new LinkedHashMap<>();
+    counts.forEach((kind, count) -> members.put(kind, Json.of(count)));
+    return new Json.Obj(members);
   }
 
   synchronized void addRedeliveries(long redeliveredCount) {
@@ -233,6 +252,9 @@ final class Report {
     details.put(
         "keptOperations", Json.of(keptOperations.values().stream().mapToInt(count -> count).sum()));
 
+    if (violatingKeyCount > 0) {
+      details.put(CheckResult.VIOLATION_COUNT, violationCounts());
+    }
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));
     }

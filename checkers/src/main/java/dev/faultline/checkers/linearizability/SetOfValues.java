@@ -3,6 +3,7 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Collections;
 import java.util.HashSet;
@@ -109,6 +110,28 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
               : "a read of a set must return an array, not " + JsonWriter.toString(call.result());
       default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
+  }
+
+  /** Returns the number of acknowledged elements that were not removed, but the last read lacks. */
+  static long countLost(List<TimedOperation> operations) {
+    Set<Json> explained = new HashSet<>();
+    TimedOperation last = null;
+    for (TimedOperation each : operations) {
+      if (each.call().f().equals(REMOVE)) {
+        explained.add(each.call().argument());
+      } else if (each.call().f().equals(READ) && !each.isIndeterminate()) {
+        last = each;
+      }
+    }
+    if (last == null) {
+      return 0;
+    }
+    TimedOperation read = last;
+    explained.addAll(Members.elements(read.call().result()));
+    return operations.stream()
+        .filter(each -> each.call().f().equals(ADD) && each.precedes(read))
+        .filter(add -> !explained.contains(add.call().argument()))
+        .count();
   }
 
   private static boolean matchesRead(Set<Json> state, Json result) {

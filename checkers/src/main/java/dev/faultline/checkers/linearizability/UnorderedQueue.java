@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -201,6 +202,15 @@ record UnorderedQueue(boolean redelivers)
     return drain == null || lostEnqueues.size() <= indeterminateDequeues
         ? Optional.empty()
         : Optional.of(explainLoss(lostEnqueues, drain, formatter));
+  }
+
+  /** Returns the number of acknowledged values that were never delivered. */
+  static long countLost(List<TimedOperation> operations) {
+    Set<Json> delivered = dequeued(operations).keySet();
+    return operations.stream()
+        .filter(each -> isEnqueue(each) && !each.isIndeterminate())
+        .filter(put -> !delivered.contains(put.call().argument()))
+        .count();
   }
 
   /** Returns the number of deliveries in excess of one per enqueue. */

@@ -8,6 +8,7 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -97,6 +98,7 @@ public final class RevisionChecker implements Checker {
         .with("reads", recorded.reads.size())
         .with("events", recorded.watches.stream().mapToLong(watch -> watch.batches().size()).sum())
         .with("violations", violations.size())
+        .withViolationCount(Json.of(violations.size()))
         .toResult(NAME, startNanos, violations.size() - 1)
         .dependingOnDurations(recording.history());
   }

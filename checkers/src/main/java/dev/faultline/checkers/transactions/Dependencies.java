@@ -194,6 +194,15 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
     return cycle;
   }
 
+  /** Returns whether transaction {@code t} precedes a write that had completed before it began. */
+  boolean missesEarlierWrite(int t) {
+    return order != null
+        && IntStream.range(transactions.firstOperation(t), transactions.endOperation(t))
+            .flatMap(op -> IntStream.of(next(op)))
+            .mapToObj(version -> transactions.get(transactions.writer(version)))
+            .anyMatch(it -> it.isOk() && it.completion() < transactions.get(t).invocation());
+  }
+
   /** Returns whether {@code op} is a read of a version that some transaction installed. */
   private boolean readsInstalledVersion(int op) {
     return transactions.isRead(op) && requireOrder().isInstalled(transactions.versionRead(op));

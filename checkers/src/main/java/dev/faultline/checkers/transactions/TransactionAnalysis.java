@@ -68,6 +68,10 @@ final class TransactionAnalysis {
   private final Map<Anomaly, List<Cycle>> cycles = new EnumMap<>(Anomaly.class);
   final DependencyGraph graph;
   private int cyclicComponentCount;
+
+  /** The members of cycles that missed an acknowledged write. One cycle can span a whole run. */
+  private long staleTransactionCount;
+
   private @Nullable OrderCheck orderCheck;
   private boolean isSearchSkipped;
 
@@ -343,6 +347,10 @@ final class TransactionAnalysis {
         return;
       }
       cyclicComponentCount++;
+      staleTransactionCount +=
+          IntStream.of(component)
+              .filter(t -> t < transactions.count() && dependencies.missesEarlierWrite(t))
+              .count();
       for (Cycle each : classifier.reclassify(search.search(component), component)) {
         Cycle cycle = dependencies.classify(each);
         counts.merge(cycle.anomaly(), 1, Integer::sum);
@@ -503,6 +511,11 @@ final class TransactionAnalysis {
     return transactions.versions.hasResolvedRetries()
         ? ModelLattice.ruledOutBy(Set.of(), unconditional, ConsistencyModel.READ_COMMITTED)
         : ModelLattice.ruledOutBy(unconditional);
+  }
+
+  long violationCount(Anomaly anomaly) {
+    return Math.max(
+        counts.getOrDefault(anomaly, 0), cycles.containsKey(anomaly) ? staleTransactionCount : 0);
   }
 
   int cyclicComponentCount() {

@@ -340,6 +340,11 @@ final class TransactionReport {
     details.put("components", Json.of(analysis.cyclicComponentCount()));
     details.put(FORBIDDEN, anomaliesJson(true));
     details.put(ALLOWED, anomaliesJson(false));
+    if (verdict instanceof Verdict.Invalid) {
+      Map<String, Json> counts = new LinkedHashMap<>();
+      violations.forEach(each -> counts.put(each.word(), Json.of(analysis.violationCount(each))));
+      details.put(CheckResult.VIOLATION_COUNT, new Json.Obj(counts));
+    }
     ModelLattice.RuledOut excluded =
         verdict instanceof Verdict.Valid
             ? new ModelLattice.RuledOut(List.of(), List.of())

@@ -37,13 +37,22 @@ class ReportTest {
         .isEqualTo(
             new Json.Obj(
                 Map.of(
-                    "model", Json.of("register"),
-                    "keys", Json.of(4),
-                    "operations", Json.of(3 + 4 + 5 + 8),
-                    "statesExplored", Json.of(10 + 20 + 5 + 40 + 100 + 1_234),
-                    "invalidKeys", Json.of(2),
-                    "unknownKeys", Json.of(1),
-                    "keptOperations", Json.of(2))));
+                    "model",
+                    Json.of("register"),
+                    "keys",
+                    Json.of(4),
+                    "operations",
+                    Json.of(3 + 4 + 5 + 8),
+                    "statesExplored",
+                    Json.of(10 + 20 + 5 + 40 + 100 + 1_234),
+                    "invalidKeys",
+                    Json.of(2),
+                    "violationCount",
+                    new Json.Obj(Map.of("", Json.of(2))),
+                    "unknownKeys",
+                    Json.of(1),
+                    "keptOperations",
+                    Json.of(2))));
     assertThat(result.elapsedNanos()).isEqualTo(20 * MILLI);
     assertThat(result.peakBytes()).isEqualTo(900);
   }

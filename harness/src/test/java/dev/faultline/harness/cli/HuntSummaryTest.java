@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
-import dev.faultline.results.FindingKind;
-import dev.faultline.results.series.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,12 +92,11 @@ class HuntSummaryTest {
   @Test
   void anAcceptedFindingIsCountedButDoesNotFailTheHunt() throws IOException {
     String options = BUGGY.replace("--runs=20", "--runs=2 --json");
-    JsonNode first = json(hunt(options)).get("findings").get(0);
-    String[] kind = first.get("kind").asString().split(": ", 2);
-    String id =
-        new Identity("raft with follower-local-read", "register", new FindingKind(kind[0], kind[1]))
-            .shortName();
-    assertThat(first.get("ids").get(0).asString()).as("as in a campaign").isEqualTo(id);
+    JsonNode first = json(hunt(options));
+    String id = first.get("findings").get(0).get("ids").get(0).asString();
+    assertThat(id)
+        .as("as in a campaign")
+        .isEqualTo(first.get("causes").get(0).get("id").asString());
 
     Path accepted = directory.resolve("known.yaml");
     assertThat(hunt(options + " --accepted=" + accepted).status()).isEqualTo(254);

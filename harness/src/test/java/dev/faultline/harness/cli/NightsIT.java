@@ -57,6 +57,15 @@ class NightsIT {
   }
 
   @Test
+  void anAcceptedBugThatNeedsNoFaultHidesNoneThatNeedsAKill() throws Exception {
+    Files.writeString(directory.resolve("accepted.yaml"), "F-04365b0f: known");
+    assertThat(night("-DSKIPKEY=3", 1, 1)).as("without a state").contains("new F-b1d2d202");
+
+    assertThat(night("-DFORGET=40", 2, 0)).contains("not seen F-b1d2d202");
+    assertThat(night("-DFORGET=40 -DSKIPKEY=3", 3, 1)).contains("known F-b1d2d202");
+  }
+
+  @Test
   void aBugThatNeedsNoFaultHasOneIdentifier() throws Exception {
     compile("-DFORGET=40");
 
@@ -103,6 +112,17 @@ class NightsIT {
     assertThat(faultline(2, "confirm --runs=1 " + run))
         .contains("continuing after")
         .containsPattern("old build \\d of 5 runs");
+  }
+
+  @Test
+  void aNightSaysWhenItCannotKeepTheBuildOfAFinding() throws Exception {
+    compile("-DWIPE");
+    Path system = directory.resolve("kv.yaml");
+    Files.writeString(
+        system, Files.readString(system) + "environment: {DB_PASSWORD: k3Jx9QmZp2Lw}\n");
+
+    assertThat(faultline(1, "campaign nightly.yaml --seed=1 --runs=1"))
+        .contains("F-b1d2d202: the stored build lacks the files with a secret: kv.yaml");
   }
 
   /** An earlier release printed this identifier for a lost write of the workload 'register'. */

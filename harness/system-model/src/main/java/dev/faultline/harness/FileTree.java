@@ -133,4 +133,9 @@ public final class FileTree {
       throw e.getCause();
     }
   }
+
+  /** Returns the sorted names in {@code directory}; none if it cannot be read. */
+  public static List<String> names(Path directory) {
+    return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).sorted().toList();
+  }
 }

@@ -91,15 +91,4 @@ public final class CampaignComparison {
                 .flatMap(each -> sample.directoryIn(each.directory().path()).stream()))
         .toList();
   }
-
-  /** Returns a warning for each finding that only a broad identifier accepts. */
-  List<String> broadAcceptances() {
-    return current.campaign().cells().stream()
-        .flatMap(cell -> cell.symptoms().stream())
-        .flatMap(
-            each -> each.broadAcceptanceWarning(current.campaign().accepted().keySet()).stream())
-        .distinct()
-        .sorted()
-        .toList();
-  }
 }

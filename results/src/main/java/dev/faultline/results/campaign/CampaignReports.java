@@ -57,7 +57,6 @@ public final class CampaignReports {
     CampaignText.inconclusiveReasons(campaign)
         .forEach((reason, runs) ->
             notes.add(Map.entry("unknown", NumberText.count(runs, "run") + ": " + reason)));
-    comparison.broadAcceptances().forEach(warning -> notes.add(Map.entry("warning", warning)));
     notes.add(Map.entry("skipped", CampaignText.describeUnstartedRuns(campaign)));
     CampaignText.describeSkipped(campaign.skipped())
         .forEach(group -> notes.add(Map.entry("skipped", group)));

@@ -85,6 +85,17 @@ public final class Assessment {
     return findings.stream().filter(each -> each.status().isOpen()).toList();
   }
 
+  /** Returns the identifiers that accept the open findings with the symptom {@code kind}. */
+  public List<String> idsOf(String kind) {
+    return openFindings().stream()
+        .filter(finding ->
+            finding.failures().stream()
+                .flatMap(failure -> failure.symptoms().stream())
+                .anyMatch(symptom -> symptom.kind().toString().equals(kind)))
+        .map(SeriesFinding::acceptingId)
+        .toList();
+  }
+
   public List<SeriesFinding.Summary> summaries() {
     return findings.stream().map(SeriesFinding::summary).toList();
   }
@@ -108,6 +119,11 @@ public final class Assessment {
         Ledger.appendNight(earlier.nights(), night),
         List.copyOf(observations.configurations),
         entries.stream().limit(Ledger.MAX_ENTRIES).toList());
+  }
+
+  /** Returns whether {@code acceptedId} names no faults, as in an earlier release. */
+  boolean isOfSymptom(String acceptedId) {
+    return acceptedFindings.stream().noneMatch(each -> each.id().equals(acceptedId));
   }
 
   /** Returns the accepted identifiers that belong to no finding of the series. */
@@ -151,7 +167,7 @@ public final class Assessment {
 
   /**
    * Failures do not show that a new build still has a bug, if one that needs fewer faults explains
-   * them. Only an experiment does. Once that has told the two apart, the bug stays present until
+   * them. Only an experiment does. Once that has separated the two, the bug stays present until
    * another refutes it.
    */
   private boolean isMasked(Entry entry) {
@@ -358,6 +374,8 @@ public final class Assessment {
             .flatMap(failure ->
                 acceptedFindings.stream()
                     .filter(each -> each.explains(failure.signature()))
+                    // Replays have shown that this finding needs more faults, so it is another.
+                    .filter(each -> !(entry.isReplayed() && each.hides(entry.signature())))
                     .map(Signature::id)
                     .findFirst()
                     .or(() -> acceptanceBySymptoms(failure))

@@ -2,10 +2,9 @@ package dev.faultline.results.series;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.OutcomeCounts;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.Members;
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.FindingKinds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +12,7 @@ import java.util.TreeMap;
 /**
  * How much of a run was harmed.
  *
- * @param violations including those that a checker has only counted
+ * @param violations see {@link CheckResult#violationCount}
  * @param operations those that succeeded
  */
 public record Extent(long violations, long operations) {
@@ -21,23 +20,21 @@ public record Extent(long violations, long operations) {
 
   private static final double CLEAR_FACTOR = 1.5;
 
-  /** Returns the extent of the violations of each checker that has any. */
-  static Map<String, Extent> byChecker(History history, List<CheckResult> results) {
-    Map<String, Extent> all = new TreeMap<>();
+  /** Returns the extent of each kind of violation, together with the others of its harm. */
+  static Map<String, Extent> byKind(History history, List<CheckResult> results) {
+    Map<String, Long> counts = new TreeMap<>();
     for (CheckResult result : results) {
-      if (result.verdict() instanceof Verdict.Invalid) {
-        all.put(result.checker(), new Extent(violationsIn(result), OutcomeCounts.of(history).ok()));
+      for (FindingKind kind : FindingKinds.allIn(List.of(result))) {
+        long count =
+            result.violationCount(
+                word -> Harm.haveSameClass(kind, new FindingKind(kind.checker(), word)));
+        counts.put(kind.toString(), Math.max(1, count));
       }
     }
+    long operations = counts.isEmpty() ? 0 : OutcomeCounts.of(history).ok();
+    Map<String, Extent> all = new TreeMap<>();
+    counts.forEach((kind, count) -> all.put(kind, new Extent(count, operations)));
     return all;
-  }
-
-  private static long violationsIn(CheckResult result) {
-    long counted = Members.number(result.details(), "invalidKeys");
-    if (Members.member(result.details(), "anomalies") instanceof Json.Obj(Map<String, Json> all)) {
-      counted = all.values().stream().mapToLong(each -> Members.number(each, "count")).sum();
-    }
-    return Math.max(1, Math.max(result.violations().size(), counted));
   }
 
   /** Returns the violations per operation. */
@@ -45,8 +42,13 @@ public record Extent(long violations, long operations) {
     return (double) violations / Math.max(1, operations);
   }
 
-  /** A run that is merely faster has more violations, and one that is slower a larger share. */
+  /**
+   * A run that is merely faster has more violations, and one that is slower a larger share. Small
+   * counts must also differ by two standard deviations.
+   */
   public boolean clearlyExceeds(Extent other) {
-    return violations > CLEAR_FACTOR * other.violations && share() > CLEAR_FACTOR * other.share();
+    return violations > CLEAR_FACTOR * other.violations
+        && violations > other.violations + 2 * Math.sqrt((double) other.violations)
+        && share() > CLEAR_FACTOR * other.share();
   }
 }

@@ -79,7 +79,7 @@ public record Failure(
                     null,
                     new Example(
                         runs > 0 ? reproducer.after(context.powerFailures()) : reproducer,
-                        context.extents().get(group.getFirst().kind().checker()),
+                        context.extentOf(harm, group),
                         context.fileSystems(),
                         failures.isEmpty()
                             ? headline
@@ -104,6 +104,12 @@ public record Failure(
 
   public Extent extent() {
     return Objects.requireNonNullElse(example.extent, Extent.NONE);
+  }
+
+  /** Returns whether it can have ended the run early, or includes symptoms of {@code other}. */
+  public boolean mayConceal(Harm other) {
+    return signature.harm().namesCause()
+        || symptoms.stream().anyMatch(each -> other.isClassOf(each.kind()));
   }
 
   boolean needsPosix() {

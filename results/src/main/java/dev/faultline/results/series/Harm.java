@@ -118,6 +118,15 @@ public record Harm(String key, String title, boolean namesCause) {
         .findFirst();
   }
 
+  /** Also holds if neither has a class. */
+  static boolean haveSameClass(FindingKind one, FindingKind other) {
+    return classOf(one).equals(classOf(other));
+  }
+
+  boolean isClassOf(FindingKind kind) {
+    return classOf(kind).equals(Optional.of(this));
+  }
+
   /** Returns the kinds of violation in the class of {@code kind}; none if it has no class. */
   static List<FindingKind> kindsLike(FindingKind kind) {
     return CLASSES.stream()

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -64,22 +63,6 @@ public record Identity(String system, String workload, FindingKind kind) {
     return Stream.concat(names().stream(), ofSameHarm).filter(acceptedIds::contains).findFirst();
   }
 
-  /**
-   * Returns a warning if this finding is accepted only by an identifier that also matches others.
-   */
-  public Optional<String> broadAcceptanceWarning(Set<String> acceptedIds) {
-    boolean isPrecise =
-        names(name -> FindingKinds.named(kind.checker(), name).equals(kind))
-            .anyMatch(acceptedIds::contains);
-    return names().stream()
-        .filter(acceptedIds::contains)
-        .findFirst()
-        .filter(_ -> !isPrecise)
-        .map(broad ->
-            "%s can accept unrelated findings; use %s for '%s'"
-                .formatted(broad, shortName(), kind.title()));
-  }
-
   @Override
   public boolean equals(Object other) {
     return other instanceof Identity that && hasSameSubject(that) && kind.equals(that.kind);
@@ -98,21 +81,12 @@ public record Identity(String system, String workload, FindingKind kind) {
 
   /** Returns the short name, followed by those that earlier releases used. */
   public List<String> names() {
-    return names(_ -> true).distinct().toList();
-  }
-
-  /**
-   * Returns the short name, then the identifiers of the current and legacy kinds that pass {@code
-   * violationFilter}.
-   */
-  private Stream<String> names(Predicate<String> violationFilter) {
-    return Stream.concat(
-        Stream.of(shortName()),
+    Stream<String> earlier =
         Stream.concat(Stream.of(kind.violation()), FindingKinds.earlierNames(kind).stream())
-            .filter(violationFilter)
             .flatMap(violation ->
                 Stream.of(withoutVersion(system), system)
-                    .map(name -> shortName(name, workload, violation))));
+                    .map(name -> shortName(name, workload, violation)));
+    return Stream.concat(Stream.of(shortName()), earlier).distinct().toList();
   }
 
   private String shortName(String systemName, String workloadScope, String violation) {

@@ -21,6 +21,9 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
   public static final int MAX_NIGHTS = 30;
   static final int MAX_ENTRIES = 200;
 
+  /** A bug that was expected this often, but did not occur, is probably gone. */
+  private static final int MISSED_FAILURES = 5;
+
   /**
    * The history of one finding.
    *
@@ -54,6 +57,21 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       return Optional.ofNullable(baseline.shares().get(failure.stratum()))
           .filter(share -> share > 0)
           .map(share -> failure.extent().share() / share);
+    }
+
+    /**
+     * Returns how many more planned runs must pass before a fix counts, after {@code tonight} have.
+     * Retests assume the rate of the kept build, so they cannot exclude a bug that had become rare.
+     */
+    public long runsToAwait(long tonight) {
+      List<Rate> sinceLastBad =
+          rates.reversed().stream().takeWhile(it -> it.failures() == 0).toList();
+      List<Rate> before = rates.subList(0, rates.size() - sinceLastBad.size());
+      if (before.stream().noneMatch(it -> it.fraction() > 2 * before.getLast().fraction())) {
+        return 0;
+      }
+      long passed = tonight + sinceLastBad.stream().mapToLong(Rate::runs).sum();
+      return Math.max(0, Math.round(MISSED_FAILURES / before.getLast().fraction()) - passed);
     }
 
     /** Returns the name of the run that the state keeps with it, if it has one. */

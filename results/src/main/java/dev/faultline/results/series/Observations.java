@@ -153,6 +153,13 @@ public final class Observations {
     refuted.add(finding.id());
   }
 
+  /** Returns whether {@code finding} has occurred without faults that another bug may need. */
+  public boolean shows(Signature finding) {
+    return failures.stream()
+        .anyMatch(
+            each -> finding.explains(each.signature()) && finding.needs().includes(each.kinds()));
+  }
+
   public void countReplay() {
     replays++;
   }

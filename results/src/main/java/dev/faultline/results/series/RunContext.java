@@ -12,18 +12,21 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.PowerFailure;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The circumstances of a run's violations.
  *
  * @param system see {@link Signature#system}
  * @param fileSystems those on which its power losses can happen; empty if they lost nothing
- * @param extents by checker; empty if an earlier release stored the run
+ * @param extents by kind of violation; empty if an earlier release stored the run
  * @param powerFailures those outside the plan, if the run had a violation
  */
 @JsonIgnoreProperties("trigger")
@@ -47,7 +50,7 @@ public record RunContext(
   }
 
   public static RunContext of(String system, History history, List<CheckResult> results) {
-    Map<String, Extent> extents = Extent.byChecker(history, results);
+    Map<String, Extent> extents = Extent.byKind(history, results);
     DiskLosses losses = DiskLosses.beforeViolation(history, results);
     List<String> fileSystems =
         losses.needsPosix()
@@ -59,6 +62,16 @@ public record RunContext(
         losses.losses().isEmpty() ? List.of() : fileSystems,
         extents,
         extents.isEmpty() ? List.of() : PowerFailure.allIn(FaultWindows.of(history)));
+  }
+
+  /** Returns the extent of {@code harm}. Symptoms that only accompany it may be of another bug. */
+  @Nullable Extent extentOf(Harm harm, List<Identity> symptoms) {
+    boolean hasOwn = symptoms.stream().anyMatch(each -> harm.isClassOf(each.kind()));
+    return symptoms.stream()
+        .filter(each -> !hasOwn || harm.isClassOf(each.kind()))
+        .flatMap(each -> Stream.ofNullable(extents.get(each.kind().toString())))
+        .max(Comparator.comparingLong(Extent::violations))
+        .orElse(null);
   }
 
   /** Returns the identifier that accepts each of the run's {@code symptoms}, if one does. */

@@ -157,7 +157,14 @@ public record SeriesReport(
         .filter(each -> each.status() == Status.ACCEPTED)
         .filter(each -> !each.acceptingId().equals(each.signature().id()))
         .map(each ->
-            "%s is now %s %s".formatted(each.acceptingId(), each.signature().id(), title(each)))
+            "%s is now %s %s%s"
+                .formatted(
+                    each.acceptingId(),
+                    each.signature().id(),
+                    title(each),
+                    assessment.isOfSymptom(each.acceptingId())
+                        ? "; the old identifier may accept other bugs too"
+                        : ""))
         .toList();
   }
 

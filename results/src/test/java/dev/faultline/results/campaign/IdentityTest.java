@@ -32,9 +32,7 @@ class IdentityTest {
       assertThat(crashes)
           .filteredOn(each -> each.acceptedAs(precise).isPresent())
           .containsExactly(crash);
-      assertThat(crash.broadAcceptanceWarning(precise)).isEmpty();
-      assertThat(crash.broadAcceptanceWarning(Set.of("F-37b95648")).orElseThrow())
-          .contains("F-37b95648", crash.shortName());
+      assertThat(crash.acceptedAs(Set.of("F-37b95648"))).as("any crash").isPresent();
     }
   }
 
@@ -47,7 +45,6 @@ class IdentityTest {
     assertThat(versioned.shortName()).isEqualTo(plain.shortName());
     Set<String> released = Set.of("F-51dc0507");
     assertThat(versioned.acceptedAs(released)).isPresent();
-    assertThat(versioned.broadAcceptanceWarning(released)).isEmpty();
   }
 
   @Test
@@ -68,7 +65,8 @@ class IdentityTest {
     assertThat(one.assessment().findings())
         .singleElement()
         .matches(finding -> !finding.status().isOpen());
-    assertThat(one.broadAcceptances()).hasSize(1);
+    assertThat(CampaignReports.of(one).markdown())
+        .containsIgnoringWhitespaces("may accept other bugs");
     var all =
         Campaigns.compare(
             Campaigns.accepting(Campaigns.night(0, renamed, lost, garbage), stale), List.of());

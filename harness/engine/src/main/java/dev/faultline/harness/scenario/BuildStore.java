@@ -178,7 +178,7 @@ public record BuildStore(Path out, long maxBytes) {
   }
 
   private List<String> names() {
-    return StoredBuild.list(file("")).stream().filter(name -> name.matches(OWN_FILE)).toList();
+    return FileTree.names(file("")).stream().filter(name -> name.matches(OWN_FILE)).toList();
   }
 
   private Stream<String> builds() {
@@ -244,7 +244,7 @@ public record BuildStore(Path out, long maxBytes) {
     if (Files.exists(run.originJson())) {
       RunOrigin.buildOf(run).ifPresent(id -> runs.put(id, directory));
     } else if (depth > 0 && !directory.endsWith(RunDirectory.BUILDS)) {
-      StoredBuild.list(directory).stream()
+      FileTree.names(directory).stream()
           .map(directory::resolve)
           .filter(entry -> Files.isDirectory(entry, NOFOLLOW_LINKS))
           .forEach(entry -> findRuns(entry, depth - 1, runs));

@@ -125,7 +125,7 @@ public record StoredBuild(
       Path directory = Path.of("/").resolve(restored.root().relativize(mirror));
       boolean isMounted = mounts.stream().map(present).anyMatch(directory::startsWith);
       for (String name :
-          Objects.requireNonNullElseGet(recorded.get(directory), () -> list(directory))) {
+          Objects.requireNonNullElseGet(recorded.get(directory), () -> FileTree.names(directory))) {
         Path entry = directory.resolve(name);
         Path copy = mirror.resolve(name);
         if (!mirror.equals(copy.getParent()) || Files.exists(copy, LinkOption.NOFOLLOW_LINKS)) {
@@ -139,10 +139,5 @@ public record StoredBuild(
       }
     }
     return restored;
-  }
-
-  /** Returns the sorted names in {@code directory}; none if it cannot be read. */
-  public static List<String> list(Path directory) {
-    return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).sorted().toList();
   }
 }

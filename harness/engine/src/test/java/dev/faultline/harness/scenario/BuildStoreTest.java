@@ -57,7 +57,7 @@ class BuildStoreTest {
     String checksum = Checksums.of(Files.writeString(program, version.repeat(PROGRAM_BYTES)));
     store.add(
         run,
-        manifest(program.toString(), checksum, StoredBuild.list(program.resolveSibling(""))),
+        manifest(program.toString(), checksum, FileTree.names(program.resolveSibling(""))),
         Map.of(checksum, program),
         notes::add);
     // File times are too coarse to order builds that follow each other so quickly.
@@ -71,7 +71,7 @@ class BuildStoreTest {
   }
 
   private long programs() {
-    return StoredBuild.list(stored("")).stream()
+    return FileTree.names(stored("")).stream()
         .filter(name -> stored(name).toFile().length() == PROGRAM_BYTES)
         .count();
   }
@@ -93,7 +93,7 @@ class BuildStoreTest {
 
     FileTree.delete(second.path());
     store.removeUnused(notes::add);
-    assertThat(StoredBuild.list(stored(""))).containsExactly("lock");
+    assertThat(FileTree.names(stored(""))).containsExactly("lock");
     assertThat(notes).isEmpty();
   }
 
@@ -183,8 +183,8 @@ class BuildStoreTest {
     assertThat(StoredBuild.restore(run).orElseThrow().pathOf(program)).hasContent("stored");
 
     assertThat(program).hasContent("the user's");
-    assertThat(StoredBuild.list(out)).containsExactly(RunDirectory.BUILDS, "run");
-    assertThat(StoredBuild.list(directory)).containsExactly("out", "project", "source");
+    assertThat(FileTree.names(out)).containsExactly(RunDirectory.BUILDS, "run");
+    assertThat(FileTree.names(directory)).containsExactly("out", "project", "source");
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
@@ -32,6 +34,23 @@ class GeneratedWeeksIT {
           Outcome.FINDING_OF_A_FIXED_BUG,
           Outcome.FINDING_WITH_WRONG_NEEDS,
           Outcome.WRONG_LAST_GOOD);
+
+  /**
+   * In the first week, a fixed bug's run also has the fault of another bug. In the second, a bug
+   * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
+   * crash that needs no fault is fixed, and one with the same error remains. In the others, a bug
+   * spreads in runs that also have the violations of another.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {9008, 9108, 20_007, 20_029, 23_019})
+  void weeksThatAreEasyToMisjudge(long seed, @TempDir Path directory) throws IOException {
+    GeneratedWeek week =
+        new GeneratedWeek(seed, directory, new GeneratedWeek.Runs(), new GeneratedWeek.Runs());
+    assertThat(week.execute())
+        .as(week::log)
+        .contains(Outcome.NEW_BUG_FLAGGED)
+        .doesNotContainAnyElementsOf(WRONG);
+  }
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {

@@ -1,6 +1,7 @@
 package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -30,13 +31,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a hunt so far. Not thread-safe. */
+@JsonIgnoreProperties("broadAcceptances")
 public final class HuntRecord {
 
   /**
@@ -117,10 +117,6 @@ public final class HuntRecord {
   @JsonProperty(value = "fingerprint", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable String fingerprint;
-
-  @JsonProperty(isRequired = OptBoolean.FALSE)
-  @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  private SortedSet<String> broadAcceptances = new TreeSet<>();
 
   /** The kinds of fault that must take effect; null in hunts that older releases stored. */
   @JsonProperty(isRequired = OptBoolean.FALSE)
@@ -216,7 +212,6 @@ public final class HuntRecord {
       return false;
     }
     run.triage().accepted().forEach(id -> accepted.merge(id, 1L, Long::sum));
-    broadAcceptances.addAll(run.triage().warnings());
     if (run.triage().isAccepted()) {
       return false;
     }
@@ -320,7 +315,6 @@ public final class HuntRecord {
         other.exercisedOrNull == null ? exercisedOrNull : exercised().plus(other.exercisedOrNull);
     metrics.add(other.metrics);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
-    broadAcceptances.addAll(other.broadAcceptances);
     callSites.add(other.callSites);
     addLoggedErrors(other.loggedErrors());
     other.coveragePoints.forEach(
@@ -490,11 +484,6 @@ public final class HuntRecord {
   /** Returns the number of runs that had each accepted finding, by its identifier. */
   public Map<String, Long> acceptedRuns() {
     return Collections.unmodifiableMap(accepted);
-  }
-
-  /** Returns a warning for each finding that only a broad identifier accepted. */
-  public List<String> broadAcceptances() {
-    return List.copyOf(broadAcceptances);
   }
 
   /** Returns the call sites, which a {@linkplain Hunt#recordCallSitesIn hunt} updates. */

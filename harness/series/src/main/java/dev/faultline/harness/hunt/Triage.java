@@ -19,13 +19,11 @@ import java.util.Set;
  *
  * @param unaccepted the violations that are not accepted, the most important first
  * @param accepted the identifiers of the accepted violations
- * @param warnings one for each violation that only a broad identifier accepts
  * @param all all its violations, the most important first
  */
-record Triage(
-    List<Identity> unaccepted, List<String> accepted, List<String> warnings, List<Identity> all) {
+record Triage(List<Identity> unaccepted, List<String> accepted, List<Identity> all) {
 
-  static final Triage NONE = new Triage(List.of(), List.of(), List.of(), List.of());
+  static final Triage NONE = new Triage(List.of(), List.of(), List.of());
 
   static Triage of(Scenario scenario, SimulatedRun run, Set<String> acceptedIds) {
     List<Identity> all = SystemNames.symptoms(scenario, run.results());
@@ -38,7 +36,6 @@ record Triage(
     return new Triage(
         all.stream().filter(each -> !accepted.containsKey(each)).toList(),
         accepted.values().stream().distinct().toList(),
-        all.stream().flatMap(each -> each.broadAcceptanceWarning(acceptedIds).stream()).toList(),
         all);
   }
 
@@ -60,7 +57,7 @@ record Triage(
     ordered.sort(
         Comparator.comparing(each ->
             !each.kind().hasSymptom() || reported.stream().anyMatch(each.kind()::resembles)));
-    return new Triage(ordered, accepted, warnings, all);
+    return new Triage(ordered, accepted, all);
   }
 
   /** Returns whether the run has violations, and all of them are accepted. */

@@ -8,6 +8,7 @@ import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Extent;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Failure.Basis;
+import dev.faultline.results.series.Harm;
 import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Reproducer;
@@ -34,7 +35,7 @@ final class Attribution {
   private static final double NAMING_SIGNIFICANCE = 0.03;
 
   // The scores at which a sequential sign test ends. Chance reaches n in about 1 of 2^n tests.
-  private static final int SCORE_OF_KNOWN_NEED = 3;
+  private static final int SCORE_OF_KNOWN_NEED = 5;
   private static final int SCORE_OF_NEW_FAILURE = 6;
   private static final int SCORE_OF_NEW_NEED = 8;
   private static final int SCORE_OF_WORSE_BUILD = 10;
@@ -94,8 +95,17 @@ final class Attribution {
     boolean isProven = isProven(smallest, failures, pairs);
     record(
         pairs >= 0 || isProven
-            ? smallest.shownBy(isProven ? Basis.PROVEN : Basis.REPLAYED)
+            ? withoutLaterFaults(smallest).shownBy(isProven ? Basis.PROVEN : Basis.REPLAYED)
             : smallest);
+  }
+
+  /** Faults that followed the violation could cause another one when a fix is tested. */
+  private Failure withoutLaterFaults(Failure shown) throws IOException, EnvironmentException {
+    Reproducer run = shown.reproducer();
+    return shown.kinds().includes(plannedKinds.minus(run.leftOut()))
+            || run.leftOut().equals(Configurations.ALL_FAULTS)
+        ? shown
+        : withOnly(shown.kinds(), run.variation()).orElse(shown);
   }
 
   /** Without any one of its faults, the replay and all {@code pairs} have passed. */
@@ -147,19 +157,27 @@ final class Attribution {
    *
    * @param known the findings that explain the failure
    * @param oldBuild turns a run into one of the build that had them; empty if there is none
+   * @param isOnlyListed whether the known bug is accepted, but the series has never seen it alone
    */
-  void checkOtherFaults(List<Signature> known, Optional<UnaryOperator<Candidate>> oldBuild)
+  void checkOtherFaults(
+      List<Signature> known, Optional<UnaryOperator<Candidate>> oldBuild, boolean isOnlyListed)
       throws IOException, EnvironmentException {
     List<Signature> hidden =
         known.stream().filter(each -> known.stream().anyMatch(it -> it.hides(each))).toList();
     Conditions needs = kindsOf(known.stream().filter(each -> !hidden.contains(each)).toList());
     Conditions all = failure.kinds();
     Conditions knownNeeds = kindsOf(hidden);
-    boolean mayBeNew = oldBuild.isPresent() && !needs.includes(all) && isWorseThan(oldBuild.get());
+    boolean mayBeNew =
+        isOnlyListed
+            || (oldBuild.isPresent() && !needs.includes(all) && isWorseThan(oldBuild.get()));
+    // An error message identifies its bug, so further faults make it no new finding.
+    boolean namesCause = failure.signature().harm().namesCause();
     List<Conditions> others =
-        all.minus(needs).independentKinds().stream()
+        all.minus(needs).names().stream()
             .map(Conditions::of)
-            .filter(kind -> !kind.changeOnlyTiming() || mayBeNew || knownNeeds.includes(kind))
+            .filter(kind ->
+                knownNeeds.includes(kind)
+                    || (!namesCause && (mayBeNew || !kind.changeOnlyTiming())))
             .toList();
     if (others.isEmpty()) {
       return;
@@ -181,6 +199,7 @@ final class Attribution {
     if (!added.equals(Conditions.NONE)
         && (!added.changeOnlyTiming()
             || knownNeeds.includes(added)
+            || isOnlyListed
             || dominates(
                 ofBuild(run -> run),
                 ofBuild(oldBuild.orElseThrow()),
@@ -198,7 +217,9 @@ final class Attribution {
   }
 
   private void recordNeeds(Conditions needs) throws IOException, EnvironmentException {
-    Optional<Failure> example = Optional.of(failure).filter(it -> it.kinds().equals(needs));
+    Optional<Failure> example =
+        Optional.of(failure)
+            .filter(_ -> needs.includes(plannedKinds) && needs.equals(failure.kinds()));
     for (int variation = 0; example.isEmpty() && variation <= PAIRS_PER_POINT; variation++) {
       example = withOnly(needs, variation).filter(each -> each.kinds().equals(needs));
     }
@@ -224,8 +245,8 @@ final class Attribution {
             collecting(ofBuild(run -> run), present),
             collecting(ofBuild(oldBuild), old),
             SCORE_OF_WORSE_BUILD,
-            PAIRS_PER_POINT,
-            false)) {
+            PAIRS_PER_POINT_OF_BUILDS,
+            known.excessOf(failure).orElse(0.0) >= FollowUps.ALARMING_EXCESS)) {
       observed.addWorse(
           known.signature(),
           "in the same runs, its violations rose from %d to %d".formatted(sum(old), sum(present)));
@@ -298,9 +319,11 @@ final class Attribution {
                 }));
   }
 
-  /** A run that only has another violation, such as a crash, may have ended before this one. */
+  /** A run without the harm says nothing if another violation may have concealed it. */
   private Optional<Extent> extentOf(Optional<List<Failure>> run) {
-    return run.filter(all -> all.isEmpty() || sameHarm(run).isPresent())
+    Harm harm = failure.signature().harm();
+    return run.filter(
+            all -> sameHarm(run).isPresent() || all.stream().noneMatch(it -> it.mayConceal(harm)))
         .map(_ -> sameHarm(run).map(Failure::extent).orElse(Extent.NONE));
   }
 

@@ -41,7 +41,10 @@ final class FollowUps {
   private static final int RUNS_PER_EXAMINATION = 3;
 
   /** A failure with this many times the usual violations is examined even without a budget. */
-  private static final double ALARMING_EXCESS = 1.5;
+  static final double ALARMING_EXCESS = 1.5;
+
+  /** A failure that cannot be compared with earlier ones precedes the usual ones. */
+  private static final double UNKNOWN_EXCESS = 1.25;
 
   private static final int MAX_ALARMS = 3;
 
@@ -55,6 +58,7 @@ final class FollowUps {
   private final CompletableFuture<Boolean> namingStop;
   private final Set<Integer> examined = new HashSet<>();
   private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
+  private final Multiset<Signature> disputes = HashMultiset.create();
   private final Set<Signature> seen = new HashSet<>();
   private int checkedFailures;
   private int namingRuns;
@@ -109,17 +113,11 @@ final class FollowUps {
 
   /** Examines failures and tests fixes, until the budget is spent or {@code stop} completes. */
   void execute(CompletableFuture<?> stop) throws IOException, EnvironmentException {
-    boolean awaitsFix =
-        series
-            .earlier()
-            .unfixed()
-            .anyMatch(finding ->
-                observed.failures().stream()
-                    .noneMatch(it -> finding.signature().explains(it.signature())));
-    examine(awaitsFix ? maxRuns() / 2 : maxRuns(), stop);
+    Retests retests = new Retests(series, replays, () -> hasTime() ? maxRuns() - usedRuns() : 0);
+    examine(retests.awaitFix() ? maxRuns() / 2 : maxRuns(), stop);
     startNanos = System.nanoTime();
     if (series.isFirstShard()) {
-      new Retests(series, replays, () -> hasTime() ? maxRuns() - usedRuns() : 0).execute(stop);
+      retests.execute(stop);
     }
     elapsedNanos += System.nanoTime() - startNanos;
     // A fixed finding no longer explains the failures that remain.
@@ -132,7 +130,9 @@ final class FollowUps {
   }
 
   private long usedRuns() {
-    return (long) observed.replays() - namingRuns + observed.retestRuns();
+    return (long) observed.replays()
+        - Math.min(namingRuns, MIN_NAMING_RUNS)
+        + observed.retestRuns();
   }
 
   private boolean hasTime() {
@@ -163,6 +163,36 @@ final class FollowUps {
         .toList();
   }
 
+  /** Leaves out a finding that is gone since an earlier night, and would only hide another. */
+  private List<Signature> suspectsOf(Failure failure) {
+    Ledger earlier = series.earlier();
+    List<Signature> all = explaining(failure);
+    return all.stream()
+        .filter(each ->
+            all.stream().noneMatch(each::hides)
+                || observed.shows(each)
+                || earlier.entry(each).stream()
+                    .allMatch(it -> it.lastBad().equals(earlier.nights().getLast())))
+        .toList();
+  }
+
+  /**
+   * Returns a finding that may have caused {@code failure}, although one with fewer needs explains
+   * it too. The verdict depends on that, unless both are accepted or a replay has shown it tonight.
+   */
+  private Optional<Signature> disputed(Failure failure) {
+    List<Signature> suspects = suspectsOf(failure);
+    return suspects.stream()
+        .filter(
+            each -> disputes.count(each) < MAX_EXAMINED_OF_CLASS && shown().noneMatch(each::equals))
+        .filter(each ->
+            suspects.stream()
+                .anyMatch(other ->
+                    other.hides(each)
+                        && !series.acceptedIds().containsAll(List.of(each.id(), other.id()))))
+        .findFirst();
+  }
+
   /** The most suspicious failure comes first, but each mixture of faults has its turn. */
   private void examine(long maxRuns, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
@@ -181,13 +211,18 @@ final class FollowUps {
         i ->
             suspicions.getOrDefault(i, 0.0) / (1 + examinedClasses.count(classOf(failures.get(i))));
     while (!suspicions.isEmpty() && !stop.isDone()) {
+      List<Integer> urgent =
+          suspicions.keySet().stream().filter(i -> disputed(failures.get(i)).isPresent()).toList();
       int next =
           Collections.max(
-              suspicions.keySet(),
+              urgent.isEmpty() ? suspicions.keySet() : urgent,
               Comparator.comparingDouble(priority)
                   .thenComparingDouble(i -> failures.get(i).extent().share()));
+      disputed(failures.get(next)).ifPresent(disputes::add);
       boolean isAlarming =
-          priority.applyAsDouble(next) >= ALARMING_EXCESS && examined.size() < MAX_ALARMS;
+          !urgent.isEmpty()
+              || (priority.applyAsDouble(next) >= ALARMING_EXCESS
+                  && examined.size() < MAX_ALARMS + disputes.size());
       startNanos = System.nanoTime();
       if (!hasTime()
           || !(isAlarming || examined.isEmpty() || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns)) {
@@ -211,15 +246,11 @@ final class FollowUps {
   /** Returns 1 for a failure that harms as much as the worst in its finding's first nights. */
   private double suspicionOf(Failure failure) {
     List<Ledger.Entry> known =
-        series
-            .earlier()
-            .unfixed()
-            .filter(it -> it.signature().explains(failure.signature()))
-            .toList();
-    // Only an experiment tells which of two findings such a failure shows.
+        suspectsOf(failure).stream().flatMap(it -> series.earlier().entry(it).stream()).toList();
+    // Either of two findings can have caused such a failure.
     if (known.stream()
         .anyMatch(one -> known.stream().anyMatch(it -> one.signature().hides(it.signature())))) {
-      return ALARMING_EXCESS + failure.extent().share();
+      return UNKNOWN_EXCESS;
     }
     if (failure.signature().harm().namesCause()) {
       return 0.5; // Its message identifies it.
@@ -227,17 +258,17 @@ final class FollowUps {
     return known.stream()
         .flatMap(it -> it.excessOf(failure).stream())
         .min(Double::compare)
-        .orElse(1.25);
+        .orElse(UNKNOWN_EXCESS);
   }
 
   private static List<Object> classOf(Failure failure) {
-    return List.of(failure.signature().harm(), failure.kinds());
+    return List.of(failure.signature().harm(), failure.kinds(), failure.stratum());
   }
 
   private void examine(Failure failure, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
     Signature finding =
-        explaining(failure).stream()
+        suspectsOf(failure).stream()
             .min(Comparator.comparingInt(each -> each.needs().names().size()))
             .orElse(null);
     if (finding == null) {
@@ -250,10 +281,6 @@ final class FollowUps {
     attribution.checkNeedsOf(
         finding,
         entry.filter(Ledger.Entry::isReplayed).isPresent() || shown().anyMatch(finding::equals));
-    // An error message identifies its bug, and occurs once in a run.
-    if (finding.harm().namesCause()) {
-      return;
-    }
     // A finding from that replay may explain the other violations.
     elapsedNanos += System.nanoTime() - startNanos;
     nameNewFailures();
@@ -261,10 +288,14 @@ final class FollowUps {
     Optional<UnaryOperator<Candidate>> oldBuild =
         entry
             .filter(each -> !series.night.build().equals(each.keptBuild()))
+            .filter(_ -> !finding.harm().namesCause()) // An error occurs once in a run.
             .flatMap(series::kept)
             .flatMap(kept -> kept.buildFor(failure, configurations()));
-    attribution.checkOtherFaults(explaining(failure), oldBuild);
-    List<Signature> known = explaining(failure);
+    attribution.checkOtherFaults(
+        suspectsOf(failure),
+        oldBuild,
+        /* isOnlyListed= */ entry.isEmpty() && !observed.shows(finding));
+    List<Signature> known = suspectsOf(failure);
     if (oldBuild.isPresent()
         && !observed.isWorse(finding)
         && known.stream().noneMatch(other -> other.hides(finding))) {

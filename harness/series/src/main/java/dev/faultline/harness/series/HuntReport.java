@@ -34,6 +34,7 @@ import dev.faultline.results.FinishedRun;
 import dev.faultline.results.OutputFile;
 import dev.faultline.results.OutputKind;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.series.Assessment;
 import dev.faultline.results.series.SeriesReport;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
@@ -130,7 +131,9 @@ record HuntReport(
                         commonOptions.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED))),
                 hunt.record().exercised().faults().keySet(),
                 ScenarioGenerator.addedFaultKinds(commonOptions));
-    HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions, night.end());
+    Assessment assessment = night.end();
+    findings.replaceAll(each -> each.withIds(assessment.idsOf(each.kind())));
+    HuntSummary summary = new HuntSummary(hunt, points, findings, gap, omissions, assessment);
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().invalidRuns() == 0) {
       lines.addAll(new MethodCoverageFile(runsDirectory).summary());

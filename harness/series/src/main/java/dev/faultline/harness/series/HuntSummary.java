@@ -77,7 +77,16 @@ public record HuntSummary(
       @JsonProperty("again") List<String> reproduceCommands,
       @Nullable String directory,
       @Nullable String report,
-      @Nullable Disk disk) {}
+      @Nullable Disk disk) {
+
+    /** Only a hunt of an earlier release has no findings in its series, and keeps its own. */
+    Finding withIds(List<String> current) {
+      return current.isEmpty()
+          ? this
+          : new Finding(
+              verdict, kind, current, summary, runs, reproduceCommands, directory, report, disk);
+    }
+  }
 
   /**
    * The power losses of a finding.
@@ -226,7 +235,6 @@ public record HuntSummary(
                         + ": "
                         + each.summary()
                         + (each.directory() == null ? "" : "; see " + each.directory()))));
-    hunt.record().broadAcceptances().forEach(warning -> notes.add(Map.entry("warning", warning)));
     if (!hunt.record().loggedErrors().isEmpty()) {
       notes.add(
           Map.entry(
@@ -394,7 +402,6 @@ public record HuntSummary(
     }
     if (!record.acceptedRuns().isEmpty()) {
       lines.add("accepted findings (runs): " + formatCounts(record.acceptedRuns()));
-      record.broadAcceptances().forEach(warning -> lines.add("warning: " + warning));
     }
     if (!exercised.simulatorFaults().isEmpty()) {
       lines.add("optional simulator faults (runs): " + formatCounts(exercised.simulatorFaults()));

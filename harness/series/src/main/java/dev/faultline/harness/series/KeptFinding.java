@@ -1,13 +1,16 @@
 package dev.faultline.harness.series;
 
 import com.google.common.io.MoreFiles;
+import dev.faultline.checkers.CheckResult;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.setup.BuildKeeper;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.vary.Candidate;
+import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
@@ -50,6 +53,17 @@ record KeptFinding(StoredFinding run, Reproducer reproducer, boolean hasBuild) {
       }
     }
     JsonFiles.write(directory.resolve(FILE_NAME), new Stored(VERSION, reproducer));
+  }
+
+  /**
+   * Returns what {@code run} has noted about a build that was not stored, or was evicted for it.
+   */
+  static Optional<String> buildWarning(Path run) throws IOException {
+    return FinishedRun.read(new RunDirectory(run)).stream()
+        .flatMap(each -> each.results().stream())
+        .filter(result -> result.checker().equals(BuildKeeper.WARNING_SOURCE))
+        .map(CheckResult::summary)
+        .findFirst();
   }
 
   static boolean isIn(Path directory) {

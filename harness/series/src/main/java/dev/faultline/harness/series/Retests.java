@@ -15,6 +15,7 @@ import dev.faultline.results.series.Harm;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Signature;
+import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Continues the tests of whether the known findings are fixed.
@@ -41,11 +43,7 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
    */
   void execute(CompletableFuture<?> stop) throws IOException {
     Map<Boolean, List<Ledger.Entry>> byPresence =
-        series
-            .earlier()
-            .unfixed()
-            .filter(each -> !series.observed.retestsOf(each).showFix() && !mayBeHidden(each))
-            .collect(Collectors.partitioningBy(this::isPresent));
+        testable().collect(Collectors.partitioningBy(this::isPresent));
     for (boolean isPresent : List.of(false, true)) {
       List<Ledger.Entry> findings = new ArrayList<>(byPresence.getOrDefault(isPresent, List.of()));
       Collections.rotate(findings, series.night.build().hashCode()); // Each has its turn first.
@@ -59,18 +57,26 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
     }
   }
 
+  /** Returns whether a finding is gone, so that retests could confirm its fix. */
+  boolean awaitFix() {
+    return !testable().allMatch(this::isPresent);
+  }
+
+  private Stream<Ledger.Entry> testable() {
+    return series
+        .earlier()
+        .unfixed()
+        .filter(each -> !series.observed.retestsOf(each).showFix() && !mayBeHidden(each));
+  }
+
   /** Its retests would fail because of the bug that needs fewer faults. */
   private boolean mayBeHidden(Ledger.Entry finding) {
     return series.observed.failures().stream()
         .anyMatch(each -> each.signature().hides(finding.signature()));
   }
 
-  /** A failure with further faults may be another bug, so it does not end the retests. */
   private boolean isPresent(Ledger.Entry finding) {
-    Signature signature = finding.signature();
-    return series.observed.failures().stream()
-        .anyMatch(each ->
-            signature.explains(each.signature()) && signature.needs().includes(each.kinds()));
+    return series.observed.shows(finding.signature());
   }
 
   private void retest(
@@ -102,15 +108,24 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
                     }
                   });
       FailureRates rates = result.rates();
-      // A build that has had the finding can fail its retests, but its passes mean nothing.
-      soFar =
-          series.isNewBuildFor(finding)
-              ? new FixEvidence.Retests(
-                  result.progress(), rates.exitCode() == ExitCode.VALID, rates.describeForSeries())
-              : new FixEvidence.Retests(
-                  result.progress().withoutNewBuild(), false, "not retested yet");
+      boolean isTested = replays.configurations().has(kept.reproducer());
+      long awaited = isTested ? finding.runsToAwait(series.observed.runs()) : 0;
+      if (!series.isNewBuildFor(finding)) {
+        // A build that has had the finding can fail its retests, but its passes mean nothing.
+        soFar =
+            new FixEvidence.Retests(result.progress().withoutNewBuild(), false, "not retested yet");
+      } else if (rates.exitCode() == ExitCode.VALID && awaited > 0) {
+        String reason =
+            "the retests passed, but it had become rare, so a fix needs %s more"
+                .formatted(NumberText.count(awaited, "run"));
+        soFar = new FixEvidence.Retests(result.progress(), false, reason);
+      } else {
+        soFar =
+            new FixEvidence.Retests(
+                result.progress(), rates.exitCode() == ExitCode.VALID, rates.describeForSeries());
+      }
       // A configuration that was removed fails no night.
-      if (rates.newBuild().failed() > 0 && replays.configurations().has(kept.reproducer())) {
+      if (rates.newBuild().failed() > 0 && isTested) {
         result.failure().ifPresent(run -> addFailure(run, kept, signature));
       }
     } catch (UserError | EnvironmentException e) {
@@ -124,7 +139,9 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
     RunOutcome outcome = RunOutcome.of(kept.run().candidate(), run);
     replays.failuresOf(outcome, kept.reproducer(), Optional.of(run)).stream()
         .filter(each -> finding.explains(each.signature().with(finding.needs())))
-        .forEach(each -> series.observed.add(each.attributedTo(finding)));
+        // With further faults, it may be another finding.
+        .map(each -> each.attributedTo(finding.with(finding.needs().plus(each.kinds()))))
+        .forEach(series.observed::add);
   }
 
   /** Returns whether every harm in {@code results} is that of another known finding. */

@@ -185,6 +185,8 @@ final class Series {
     Optional<Path> run = stored.directoryIn(directory);
     if (run.isPresent() && copy.isPresent() && shard.unsharded()) {
       KeptFinding.write(run.get(), stored.reproducer(), copy.get());
+      KeptFinding.buildWarning(run.get())
+          .ifPresent(text -> state.notes.accept(finding.signature().id() + ": " + text));
     }
     // When a hunt ends, it stores a planned run for each symptom, so this copy is redundant.
     if (isOffered || example.runs() == 0 || !shard.unsharded()) {

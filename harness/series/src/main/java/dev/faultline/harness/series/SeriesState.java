@@ -8,7 +8,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.hunt.SearchProgress;
-import dev.faultline.harness.scenario.StoredBuild;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
@@ -62,6 +61,7 @@ final class SeriesState {
   final Map<String, SearchProgress> searches = new TreeMap<>();
   final Set<String> executed = new TreeSet<>();
 
+  final Consumer<String> notes;
   private final Path source;
   private final Path out;
   private final String name;
@@ -73,9 +73,10 @@ final class SeriesState {
    *
    * @param out the results with which it is saved
    * @param night identifies this night; a repeated night has the same value
-   * @param notes receives a warning if the stored state is damaged and therefore ignored
+   * @param notes receives warnings, such as that the stored state is damaged
    */
   SeriesState(Path source, Path out, String name, String night, Consumer<String> notes) {
+    this.notes = notes;
     this.source = source;
     this.out = out;
     this.name = URLEncoder.encode(name, StandardCharsets.UTF_8);
@@ -147,7 +148,7 @@ final class SeriesState {
         new RunDirectory(run.get()).copyTo(Files.createDirectories(copy));
       }
     }
-    for (String run : StoredBuild.list(keptRuns(out, name))) {
+    for (String run : FileTree.names(keptRuns(out, name))) {
       if (!needed.contains(run)) {
         FileTree.delete(keptRuns(out, name).resolve(run));
       }

@@ -25,7 +25,7 @@ class TriageTest {
         Stream.of(violations)
             .map(kind -> new Identity("etcd", "watch", FindingKinds.parse(kind)))
             .toList();
-    return new Triage(identities, List.of(), List.of(), identities)
+    return new Triage(identities, List.of(), identities)
         .preferringNew(reported)
         .firstUnaccepted()
         .orElseThrow()

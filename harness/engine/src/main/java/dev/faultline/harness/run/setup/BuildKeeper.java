@@ -118,7 +118,7 @@ public record BuildKeeper(RunRequest request, Instant started) {
               Files.isExecutable(real),
               real.toFile().lastModified()));
       Path directory = file.resolveSibling("");
-      listings.computeIfAbsent(original(directory), _ -> StoredBuild.list(directory));
+      listings.computeIfAbsent(original(directory), _ -> FileTree.names(directory));
     }
     omitted
         .asMap()
