@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record Attempt(
     Event invocation,
     String kind,
+    boolean isReadOnly,
     String node,
     Json result,
     @Nullable OperationError error,
@@ -44,9 +45,11 @@ public record Attempt(
   /** Returns the attempt that began with {@code invocation}. */
   public static Attempt of(
       Event invocation, Json result, @Nullable OperationError error, long completedNanos) {
+    String kind = OutcomeCounts.kindOf(invocation.f(), invocation.value());
     return new Attempt(
         invocation,
-        OutcomeCounts.kindOf(invocation.f(), invocation.value()),
+        kind,
+        READ_ONLY_KINDS.contains(kind) || Observations.isRead(kind),
         Objects.requireNonNullElse(invocation.node(), ""),
         result,
         error,
@@ -65,10 +68,6 @@ public record Attempt(
     Event request =
         new Event(invokedNanos, Event.NEMESIS, EventType.INVOKE, f, key, value, node, null, null);
     return of(request, Json.NULL, error, completedNanos);
-  }
-
-  boolean isReadOnly() {
-    return READ_ONLY_KINDS.contains(kind) || Observations.isRead(kind);
   }
 
   public long invokedNanos() {
@@ -163,7 +162,7 @@ public record Attempt(
   List<Trait> traits() {
     List<Trait> traits = new ArrayList<>(keyTraits());
     traits.addAll(argumentTraits());
-    Trait through = new Trait(Scope.SHARD, "node", "through " + node);
+    Trait through = new Trait(Scope.SHARD, "", "through " + node);
     traits.addAll(traits.stream().map(through::and).toList());
     return traits;
   }

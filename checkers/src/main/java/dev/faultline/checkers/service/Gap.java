@@ -42,23 +42,28 @@ public final class Gap {
 
   private final Set<String> sharedTraits;
   private Attempt lastFailure;
+
+  /** The last failure that counted as {@link #evidence}; until there is one, the first failure. */
+  Attempt lastEvidence;
+
   private long firstEvidenceNanos;
-  private long lastEvidenceNanos;
   private long lastSentNanos;
   private boolean isSpontaneous;
 
-  Gap(Subject subject, Attempt firstFailure, long servedNanos) {
+  Gap(Subject subject, Attempt firstFailure, List<String> traits, long servedNanos) {
     this.subject = subject;
     this.startNanos = firstFailure.invokedNanos();
-    this.sharedTraits = new LinkedHashSet<>(firstFailure.describe());
+    this.sharedTraits = new LinkedHashSet<>(traits);
     this.lastFailure = firstFailure;
+    this.lastEvidence = firstFailure;
     this.servedNanos = servedNanos;
   }
 
-  void add(Attempt failure) {
+  /** Adds a failure, which has the {@linkplain Attempt#describe described} {@code traits}. */
+  void add(Attempt failure, List<String> traits) {
     failures++;
     retries += failure.invocation().isNemesis() ? 1 : 0;
-    sharedTraits.retainAll(failure.describe());
+    sharedTraits.retainAll(traits);
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
   }
 
@@ -85,12 +90,11 @@ public final class Gap {
             || (hasNodeRecovered && subject.successes > 0)
             || lostNanos >= Outages.MIN_INTERRUPTION_NANOS)) {
       long fromNanos = Math.max(lastSentNanos, faultEndNanos + Outages.SETTLING_NANOS);
-      lostNanos +=
-          Math.max(0, Math.min(sentNanos, lastEvidenceNanos + MAX_UNOBSERVED_NANOS) - fromNanos);
+      lostNanos += Math.max(0, Math.min(sentNanos, endNanos() + MAX_UNOBSERVED_NANOS) - fromNanos);
       lastWaitNanos = Math.max(0, failure.completedNanos() - Math.max(sentNanos, fromNanos));
     }
     lastSentNanos = Math.max(lastSentNanos, sentNanos);
-    lastEvidenceNanos = failure.completedNanos();
+    lastEvidence = failure;
   }
 
   boolean isOpen() {
@@ -107,7 +111,7 @@ public final class Gap {
 
   /** Returns when its last failure outside of faults completed. */
   long endNanos() {
-    return lastEvidenceNanos;
+    return lastEvidence.completedNanos();
   }
 
   /** Returns the failure that was sent last. */
@@ -139,7 +143,7 @@ public final class Gap {
 
   /** Returns whether its failures outside of faults span {@code duration}. */
   public boolean hasLasted(Duration duration) {
-    return lastEvidenceNanos - firstEvidenceNanos >= duration.toNanos();
+    return evidence > 0 && endNanos() - firstEvidenceNanos >= duration.toNanos();
   }
 
   /** Returns the probability that a system which merely sheds load has all these gaps. */

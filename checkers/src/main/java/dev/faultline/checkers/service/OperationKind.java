@@ -16,11 +16,6 @@ final class OperationKind {
   /** The successes in a row that show that a node no longer fails most requests. */
   private static final int RELIABLE_STREAK = 10;
 
-  /**
-   * If nodes refuse the shards that they do not hold, there are never so many without a relapse.
-   */
-  private static final int UNSHARDED_STREAK = 100;
-
   final String name;
 
   /**
@@ -29,19 +24,17 @@ final class OperationKind {
    */
   final Subject all = new Subject(this, Trait.KIND, ServiceView.NEVER);
 
-  /** All nodes together. Each may get too few requests to rule out chance, or lead only briefly. */
+  /**
+   * The requests through all nodes. It shows an outage in which no single node gets enough requests
+   * to rule out chance, or in which the leader changes.
+   */
   final Subject cluster = new Subject(this, Trait.NODE, ServiceView.NEVER);
 
   final ServingNodes servingNodes = new ServingNodes();
+  final Sharding sharding = new Sharding();
 
   /** The unexcused failures that directly followed a success through the same node. */
   long relapses;
-
-  /** The successes outside of faults since the last relapse. */
-  private int successesSinceRelapse;
-
-  /** Whether the nodes have shown that each of them serves all keys and arguments. */
-  private boolean isUnsharded;
 
   /** The successes during the gap of {@link #all}. */
   long successesInGap;
@@ -83,7 +76,7 @@ final class OperationKind {
   /** Starts to track {@code traits}, which are assumed to have worked until {@code failure}. */
   void track(List<Trait> traits, Attempt failure) {
     traits.stream()
-        .filter(each -> isUnsharded || each.scope() != Scope.SHARD)
+        .filter(this::mustBeServed)
         .forEach(each ->
             arguments.computeIfAbsent(each, _ -> new Subject(this, each, failure.invokedNanos())));
   }
@@ -91,17 +84,23 @@ final class OperationKind {
   /** Notes a failure that directly followed a success through its node. */
   void relapsed(List<Trait> traits, Attempt failure) {
     relapses++;
-    successesSinceRelapse = 0;
     track(traits, failure);
   }
 
   /** Returns the subjects of those {@code traits} that are tracked. */
   List<Subject> argumentsWith(List<Trait> traits) {
-    return traits.stream().map(arguments::get).filter(Objects::nonNull).toList();
+    return traits.stream()
+        .filter(this::mustBeServed)
+        .map(arguments::get)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
-  void succeeded(Attempt success, List<Trait> traits, boolean isDisturbed) {
-    isUnsharded |= !isDisturbed && !isAnyKind() && ++successesSinceRelapse >= UNSHARDED_STREAK;
+  private boolean mustBeServed(Trait trait) {
+    return trait.scope() != Scope.SHARD || !sharding.mayDivide(trait);
+  }
+
+  void succeeded(Attempt success, List<Trait> traits) {
     Subject node = node(success.node());
     node.succeeded(success);
     cluster.succeeded(success);

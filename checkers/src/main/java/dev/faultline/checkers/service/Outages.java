@@ -125,7 +125,7 @@ public final class Outages {
         : StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence);
   }
 
-  private long unexcusedNanos(Gap gap) {
+  long unexcusedNanos(Gap gap) {
     long nanos = gap.totalNanos();
     for (Period each : disturbances) {
       if (each.untilNanos < gap.startNanos) {

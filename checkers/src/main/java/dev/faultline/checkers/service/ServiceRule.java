@@ -69,7 +69,14 @@ public final class ServiceRule {
 
   private static Optional<Property> judgeOutages(ServiceView view) {
     Outages outages = view.outages();
-    return outages.find().map(gaps -> report(gaps, List.copyOf(outages.interruptions)));
+    return outages
+        .find()
+        .map(gaps ->
+            report(
+                gaps,
+                List.copyOf(outages.interruptions),
+                gaps.getFirst().lastEvidence,
+                gaps.stream().mapToLong(outages::unexcusedNanos).sum()));
   }
 
   private static boolean isNemesis(History history, int index, String function) {
@@ -93,7 +100,12 @@ public final class ServiceRule {
     return lasting.stream()
         .filter(gap -> gap.retries >= MIN_RETRIES || isSignificant(gap, lasting))
         .findFirst()
-        .map(gap -> report(List.of(gap), lasting))
+        .map(gap ->
+            report(
+                List.of(gap),
+                lasting,
+                gap.lastFailure(),
+                gap.lastFailure().completedNanos() - gap.startNanos))
         .or(view.hangs()::judge);
   }
 
@@ -134,14 +146,9 @@ public final class ServiceRule {
         && StrictMath.pow(gap.assumedFailureRate(), repeats) < SIGNIFICANCE;
   }
 
-  /** Describes a series of gaps, of which the latest is the first. */
-  private static Property report(List<Gap> series, List<Gap> others) {
+  /** Describes a series of gaps that lasted {@code nanos} in all. The latest is the first. */
+  private static Property report(List<Gap> series, List<Gap> others, Attempt last, long nanos) {
     Gap gap = series.getFirst();
-    Attempt last = gap.lastFailure();
-    long nanos =
-        series.stream()
-            .mapToLong(each -> each.lastFailure().completedNanos() - each.startNanos)
-            .sum();
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,

@@ -144,15 +144,20 @@ public final class ServiceView {
     if (attempt.isFailure()) {
       failed(kind, attempt);
     } else {
-      // Arguments are tracked only after a relapse, so most runs need not format them.
-      List<Trait> traits = anyKind.relapses > 0 ? attempt.traits() : attempt.keyTraits();
-      anyKind.succeeded(attempt, traits, /* isDisturbed= */ !activeFaults.isEmpty());
+      List<Trait> traits = trackedTraits(attempt);
+      anyKind.succeeded(attempt, traits);
       if (!attempt.isFailedComparison()) {
-        kind.succeeded(attempt, traits, /* isDisturbed= */ !activeFaults.isEmpty());
+        kind.succeeded(attempt, traits);
+        kind.sharding.succeeded(attempt.node(), traits);
         succeeded(kind, attempt);
       }
     }
     waits.add(attempt);
+  }
+
+  /** Arguments are tracked only after a relapse, so most runs need not format them. */
+  private List<Trait> trackedTraits(Attempt attempt) {
+    return anyKind.relapses > 0 ? attempt.traits() : attempt.keyTraits();
   }
 
   private void succeeded(OperationKind kind, Attempt success) {
@@ -193,25 +198,27 @@ public final class ServiceView {
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
     kind.servingNodes.failed(failure);
-    Gap nodeGap = node.failed(failure);
+    List<String> description = failure.describe();
+    Gap nodeGap = node.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced = kind.hasEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
         Stream.of(kind.cluster, anyKind.node(failure.node()), anyKind.cluster)
-            .flatMap(wider -> Stream.ofNullable(wider.failed(failure)))
+            .flatMap(wider -> Stream.ofNullable(wider.failed(failure, description)))
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
     kind.track(failure.keyTraits(), failure);
-    List<Trait> traits = failure.traits();
+    List<Trait> traits = blamesArguments ? failure.traits() : trackedTraits(failure);
+    kind.sharding.failed(traits);
     for (OperationKind each : List.of(kind, anyKind)) {
       if (blamesArguments) {
         each.relapsed(traits, failure);
       }
       for (Subject argument : each.argumentsWith(traits)) {
-        Gap gap = argument.failed(failure);
+        Gap gap = argument.failed(failure, description);
         if (gap != null && blamesArguments) {
           addEvidence(gap, failure, false);
         }
@@ -224,7 +231,7 @@ public final class ServiceView {
     if ((mustBeReliable || kind.all.gap != null)
         && !failure.foundLockHeld()
         && !kind.hasReliableNode()) {
-      kind.all.failed(failure);
+      kind.all.failed(failure, description);
     }
   }
 

@@ -2,9 +2,11 @@ package dev.faultline.checkers.service;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -12,21 +14,16 @@ import java.util.function.Predicate;
 /**
  * Counts the nodes that serve one kind of operation at the same time. That many must keep serving
  * it, but not necessarily the same ones, because roles may move.
- *
- * <p>A <em>turn</em> is a success through another node than the previous success.
  */
 final class ServingNodes {
-  /** Nodes serve together if each has this many turns in the window. Successive leaders do not. */
-  private static final int MIN_TURNS = 3;
-
+  /** Nodes serve together if each has several {@link Turns} within this time. */
   private static final long WINDOW_NANOS = Duration.ofSeconds(5).toNanos();
+
   private static final int MAX_TURNS = 64;
 
   private final Deque<Attempt> turns = new ArrayDeque<>();
 
-  // The turns since the latest failure through any node, and their nodes.
-  private int turnsWithoutFailure;
-  private final Set<String> nodesWithoutFailure = new LinkedHashSet<>();
+  private Turns withoutFailure = new Turns();
 
   /** Whether each error code first appeared after the nodes had taken several turns without it. */
   private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
@@ -43,18 +40,27 @@ final class ServingNodes {
     allNodes.add(success.node());
     totalTurns++;
     // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
-    nodesWithoutFailure.add(success.node());
-    if (++turnsWithoutFailure >= nodesWithoutFailure.size() + MIN_TURNS) {
-      require(nodesWithoutFailure, servedBeforeFaults);
-    }
+    require(withoutFailure.add(success.node()), servedBeforeFaults);
     while (turns.size() > MAX_TURNS
         || success.completedNanos() - turns.getFirst().completedNanos() > WINDOW_NANOS) {
       turns.remove();
     }
-    Map<String, Integer> turnsByNode = new LinkedHashMap<>();
-    turns.forEach(turn -> turnsByNode.merge(turn.node(), 1, Integer::sum));
-    turnsByNode.values().removeIf(each -> each < MIN_TURNS);
-    require(turnsByNode.keySet(), servedBeforeFaults);
+    if (count < allNodes.size()) {
+      require(nodesInWindow(), servedBeforeFaults);
+    }
+  }
+
+  private Set<String> nodesInWindow() {
+    Map<String, List<Long>> turnsByNode = new LinkedHashMap<>();
+    turns.forEach(turn ->
+        turnsByNode
+            .computeIfAbsent(turn.node(), _ -> new ArrayList<>())
+            .add(turn.completedNanos()));
+    turnsByNode.values().removeIf(times -> times.size() < Turns.OF_PEERS);
+    // A node that had stopped before another began did not serve together with it.
+    long latestStart = turnsByNode.values().stream().mapToLong(List::getFirst).max().orElse(0);
+    turnsByNode.values().removeIf(times -> times.getLast() < latestStart);
+    return turnsByNode.keySet();
   }
 
   /** A fault can leave two leaders, but hardly three. */
@@ -65,9 +71,8 @@ final class ServingNodes {
   }
 
   void failed(Attempt failure) {
-    isLateByErrorCode.putIfAbsent(failure.code(), totalTurns >= allNodes.size() + MIN_TURNS);
-    turnsWithoutFailure = 0;
-    nodesWithoutFailure.clear();
+    isLateByErrorCode.putIfAbsent(failure.code(), totalTurns >= allNodes.size() + Turns.OF_PEERS);
+    withoutFailure = new Turns();
   }
 
   int count() {

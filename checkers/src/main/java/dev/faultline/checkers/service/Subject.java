@@ -1,5 +1,6 @@
 package dev.faultline.checkers.service;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of one kind of operation that share a node, a key or arguments, or all of them. */
@@ -60,19 +61,20 @@ final class Subject {
     Gap ended = gap;
     gap = null;
     if (ended != null && success.invokedNanos() < ended.lastFailure().invokedNanos()) {
-      failed(ended.lastFailure()); // A late answer says nothing about a request that followed it.
+      // A late answer says nothing about a request that followed it.
+      failed(ended.lastFailure(), ended.lastFailure().describe());
     } else {
       servedNanos = lastSuccessNanos;
     }
   }
 
   /** Returns the gap that {@code failure} opens or extends; null if a later request succeeded. */
-  @Nullable Gap failed(Attempt failure) {
+  @Nullable Gap failed(Attempt failure, List<String> description) {
     if (failure.invokedNanos() < lastSuccessNanos) {
       return null;
     }
-    gap = gap == null ? new Gap(this, failure, servedNanos) : gap;
-    gap.add(failure);
+    gap = gap == null ? new Gap(this, failure, description, servedNanos) : gap;
+    gap.add(failure, description);
     return gap;
   }
 

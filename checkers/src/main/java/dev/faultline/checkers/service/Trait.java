@@ -15,7 +15,7 @@ record Trait(Scope scope, String names, String text) {
   Trait and(Trait other) {
     return new Trait(
         scope == Scope.SHARD ? scope : Scope.VALUE,
-        names + " " + other.names,
+        (names + " " + other.names).strip(),
         text + " " + other.text);
   }
 }

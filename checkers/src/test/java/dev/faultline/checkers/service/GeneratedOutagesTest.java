@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,17 +89,7 @@ class GeneratedOutagesTest {
           long frozen =
               now < 5_000 ? 0 : (long) (seconds * 1_000) - (now - 5_000) % (period * 1_000L);
           String f = List.of("read", "write", "cas").get(random.nextInt(3));
-          Event call =
-              new Event(
-                  now * MILLISECOND,
-                  client,
-                  EventType.INVOKE,
-                  f,
-                  null,
-                  Json.NULL,
-                  "n1",
-                  null,
-                  null);
+          Event call = invocation(now, client, f, null, Json.NULL, "n1");
           now += Math.clamp(frozen, 1, limit);
           Event end =
               frozen > limit
@@ -129,17 +120,7 @@ class GeneratedOutagesTest {
             (now > 5_000 && now % 5_000 < electionMillis)
                 || (key == 3 && now > 9_000 && now < 9_000 + lostKeyMillis);
         boolean isQuery = f.equals("query");
-        Event call =
-            new Event(
-                now * MILLISECOND,
-                0,
-                EventType.INVOKE,
-                f,
-                isQuery ? null : "k" + key,
-                Json.NULL,
-                "n" + node,
-                null,
-                null);
+        Event call = invocation(now, 0, f, isQuery ? null : "k" + key, Json.NULL, "n" + node);
         Event end =
             isQuery || (node == owner && !isOut)
                 ? call.ok(Json.NULL)
@@ -162,22 +143,59 @@ class GeneratedOutagesTest {
         int key = random.nextInt(12);
         boolean isQuery = random.nextInt(15) > 0;
         Event call =
-            new Event(
-                now * MILLISECOND,
+            invocation(
+                now,
                 0,
-                EventType.INVOKE,
                 isQuery ? "query" : "write",
                 isQuery ? null : "k" + key,
                 Json.NULL,
-                "n" + node,
-                null,
-                null);
+                "n" + node);
         boolean isRefused = !isQuery && (isSharded ? key % 3 == node : random.nextInt(10) < 7);
         Event end =
             isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  /**
+   * Each key is on {@code copies} of three nodes, and the others refuse it. Shards may move every
+   * few seconds. One node may also refuse a single key from the start. The key is either that of
+   * the operation, or one of its arguments.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "3, false, true",
+    "3, false, false",
+    "2, false, false",
+    "2, true, false",
+    "1, true, false"
+  })
+  void aNodeMayRefuseAKeyOnlyIfNoKeyIsOnAllNodes(int copies, boolean moves, boolean hasBadKey) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int keys = random.nextInt(2, 12);
+      int period = moves ? random.nextInt(6_000, 15_000) : Integer.MAX_VALUE;
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 30_000; now += 5) {
+        int node = random.nextInt(3);
+        int key = random.nextInt(keys);
+        Json arguments =
+            new Json.Obj(Map.of("account", Json.of(key)))
+                .with("amount", Json.of(random.nextInt(5)));
+        Event call =
+            seed % 2 == 0
+                ? invocation(now, 0, "write", "k" + key, Json.of(now), "n" + node)
+                : invocation(now, 0, "deposit", null, arguments, "n" + node);
+        boolean isRefused =
+            (key + now / period + node) % 3 >= copies || (hasBadKey && key == 1 && node == 2);
+        Event end =
+            isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+
+      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(hasBadKey ? 1 : 0);
     }
   }
 
@@ -190,17 +208,7 @@ class GeneratedOutagesTest {
       for (int client = 0; client < 6; client++) {
         for (long now = 0; now < 30_000; now += random.nextInt(1, 80)) {
           String node = "n" + client % 3;
-          Event call =
-              new Event(
-                  now * MILLISECOND,
-                  client,
-                  EventType.INVOKE,
-                  "read",
-                  null,
-                  Json.NULL,
-                  node,
-                  null,
-                  null);
+          Event call = invocation(now, client, "read", null, Json.NULL, node);
           boolean isOut = now > 10_000 && now < 18_000;
           now += isOut ? TIMEOUT : 1;
           OperationError error = new OperationError(isOut ? "timeout" : "http-503", "", true);
@@ -223,8 +231,7 @@ class GeneratedOutagesTest {
         events.add(nemesis(now, now % 10_000 == 0 ? "stop" : "start", fault));
       }
       String f = List.of("read", "write", "cas").get(now / 20 % 3);
-      Event call =
-          new Event(now * MILLISECOND, 0, EventType.INVOKE, f, null, Json.NULL, "n1", null, null);
+      Event call = invocation(now, 0, f, null, Json.NULL, "n1");
       boolean fails = f.matches(kinds) && now > fromMillis && now < 40_000;
       Event end = fails ? call.fail(new OperationError("http-500", "", true)) : call.ok(Json.NULL);
       events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
@@ -266,17 +273,7 @@ class GeneratedOutagesTest {
         latency = isSilent ? Double.MAX_VALUE : latency;
       }
       int timeout = random.nextInt(4) == 0 ? 8 * TIMEOUT : TIMEOUT;
-      Event read =
-          new Event(
-              now * MILLISECOND,
-              process,
-              EventType.INVOKE,
-              "read",
-              null,
-              Json.NULL,
-              "n1",
-              null,
-              null);
+      Event read = invocation(now, process, "read", null, Json.NULL, "n1");
       String code = isRefused ? refusal : latency > timeout ? "timeout" : "";
       long end = now + (long) Math.min(latency, timeout);
       events.add(read);
@@ -285,6 +282,12 @@ class GeneratedOutagesTest {
               .at(end * MILLISECOND));
     }
     return sorted(events);
+  }
+
+  private static Event invocation(
+      long millis, int process, String f, @Nullable String key, Json value, String node) {
+    return new Event(
+        millis * MILLISECOND, process, EventType.INVOKE, f, key, value, node, null, null);
   }
 
   private static History sorted(List<Event> events) {
