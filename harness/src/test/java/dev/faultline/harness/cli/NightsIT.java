@@ -65,6 +65,17 @@ class NightsIT {
     assertThat(night("-DFORGET=40 -DSKIPKEY=3", 3, 1)).contains("known F-b1d2d202");
   }
 
+  /** Only the retests are long enough to reach the second bug. */
+  @Test
+  void anotherBugThatFailsARetestIsNotTakenForTheAcceptedOne() throws Exception {
+    assertThat(night("-DNOSYNC", 1, 1)).contains("new F-4e724c83");
+    Files.writeString(directory.resolve("accepted.yaml"), "F-4e724c83: known");
+    compile("-DFORGET=300");
+
+    assertThat(faultline(1, "campaign nightly.yaml --seed=2 --runs=9"))
+        .contains("18 runs passed", "F-04365b0f Lost or stale data", "not seen F-4e724c83");
+  }
+
   @Test
   void aBugThatNeedsNoFaultHasOneIdentifier() throws Exception {
     compile("-DFORGET=40");

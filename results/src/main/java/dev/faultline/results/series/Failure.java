@@ -78,7 +78,7 @@ public record Failure(
                     runs,
                     null,
                     new Example(
-                        runs > 0 ? reproducer.after(context.powerFailures()) : reproducer,
+                        reproducer.after(context.powerFailures()),
                         context.extentOf(harm, group),
                         context.fileSystems(),
                         failures.isEmpty()
@@ -126,9 +126,7 @@ public record Failure(
     return new Failure(signature, original, symptoms, stratum, runs, basis, stored);
   }
 
-  /**
-   * Returns this failure of a replay or a retest as one of {@code finding}, whose run it varies.
-   */
+  /** Returns this failure of a replay as one of {@code finding}, whose run it varies. */
   public Failure attributedTo(Signature finding) {
     return new Failure(finding, finding.needs(), symptoms, stratum, runs, basis, example);
   }

@@ -60,7 +60,9 @@ public record Reproducer(
     return new Reproducer(configuration, options, kinds, number, powerFailures);
   }
 
+  /** Records the power failures of the original run, which its variations keep. */
   Reproducer after(List<PowerFailure> failures) {
-    return new Reproducer(configuration, options, leftOut, variation, failures);
+    boolean isOriginal = variation == 0 && leftOut.equals(Conditions.NONE);
+    return isOriginal ? new Reproducer(configuration, options, leftOut, variation, failures) : this;
   }
 }

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AssessmentTest {
   private static final String LOST = "linearizable: lost-write";
@@ -131,6 +133,19 @@ class AssessmentTest {
     assertThat(retest("e", new Retests(progress, true, ""))).isEqualTo(Status.FIXED);
     runs(0, 5, "kill");
     assertThat(endNight("f")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 0", "2, 20"})
+  void aFindingThatHadBecomeRareMustStayAwayFromThePlannedRuns(int lastFailures, long missingRuns) {
+    runs(20, 40, "kill", LOST);
+    endNight("a");
+    runs(lastFailures, 40, "kill", LOST);
+    endNight("b");
+    runs(0, 40, "kill");
+    endNight("c");
+
+    assertThat(ledger.entries().getFirst().runsToAwait(40)).isEqualTo(missingRuns);
   }
 
   @Test

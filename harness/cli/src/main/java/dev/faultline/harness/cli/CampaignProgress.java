@@ -79,7 +79,7 @@ final class CampaignProgress implements CampaignSession.Display, AutoCloseable {
         "    "
             + (isParallel ? cell.name() + "  " : "")
             + outcome.verdict()
-            + (soFar.accepts(cell) ? ", accepted" : "")
+            + (soFar.accepts(cell) ? ", like an accepted finding" : "")
             + "  "
             + outcome.headline());
   }

@@ -8,7 +8,6 @@ import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.FixCheck;
 import dev.faultline.harness.confirm.NewBuild;
 import dev.faultline.harness.run.Workers;
-import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.series.HuntOptions;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
@@ -165,7 +164,7 @@ final class ConfirmCommand extends FaultlineCommand {
       FixCheck.Result result =
           check.execute(runs, workers, stopSignal, soFar -> showProgress(soFar, output));
       FailureRates rates = result.rates();
-      Optional<RunDirectory> failure = result.failure().map(RunReport::directory);
+      Optional<RunDirectory> failure = result.failure().map(run -> run.report().directory());
       print(
           json
               ? renderJson(rates, result.kind(), failure)

@@ -7,7 +7,6 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Workers;
-import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.vary.Candidate;
@@ -172,25 +171,29 @@ public final class Confirmation {
    * not show, or else one that makes the verdict UNKNOWN. Returns empty if there is none. Called
    * once, with the result of {@link #compare}.
    */
-  public Optional<RunReport> storeFailure(FailureRates rates)
+  Optional<FixCheck.FailedRun> storeFailure(FailureRates rates)
       throws IOException, EnvironmentException {
     FindingKind kind =
         rates.newBuild().failed() > 0 ? finding : rates.newViolation().orElse(finding);
-    Optional<RunReport> failure = Optional.empty();
+    Optional<FixCheck.FailedRun> failure = Optional.empty();
     for (RunOutcome example : examples) {
       if (failure.isEmpty() && kind.isIn(example.results())) {
-        failure = Optional.of(runner.store(example).report());
+        failure = Optional.of(store(example));
       } else {
         example.discard();
       }
     }
     if (unknownExample.isPresent()) {
       if (failure.isEmpty()) {
-        return Optional.of(runner.store(unknownExample.get()).report());
+        return Optional.of(store(unknownExample.get()));
       }
       unknownExample.get().discard();
     }
     return failure;
+  }
+
+  private FixCheck.FailedRun store(RunOutcome run) throws IOException, EnvironmentException {
+    return new FixCheck.FailedRun(run.candidate(), runner.store(run).report());
   }
 
   /** The old or the new build, as a source of variations of the failing run. */

@@ -134,7 +134,7 @@ public record FailureRates(
   }
 
   /** Returns whether the new build has the finding, or is shown to have introduced a violation. */
-  boolean isRefuted() {
+  public boolean isRefuted() {
     FailureRate zeroRate = FailureRate.of(0, oldBuild.orElse(Tally.EMPTY).runs());
     return newBuild.failed() > 0
         || newViolationCountsByKind()

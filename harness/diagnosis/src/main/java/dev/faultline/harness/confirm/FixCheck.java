@@ -48,7 +48,10 @@ public final class FixCheck {
    * @param failure a stored failing run of the new build
    */
   public record Result(
-      FailureRates rates, FindingKind kind, Optional<RunReport> failure, FixProgress progress) {}
+      FailureRates rates, FindingKind kind, Optional<FailedRun> failure, FixProgress progress) {}
+
+  /** A stored run, and what repeats it. */
+  public record FailedRun(Candidate candidate, RunReport report) {}
 
   /** The progress of {@code confirm}, and a checksum of the two builds that it applies to. */
   private record StoredProgress(int version, String builds, FixProgress progress) {}
@@ -212,7 +215,7 @@ public final class FixCheck {
     confirmation
         .failedRetest()
         .ifPresent(retest -> notes.accept("the new build failed " + retest.description()));
-    Optional<RunReport> failure = confirmation.storeFailure(rates);
+    Optional<FailedRun> failure = confirmation.storeFailure(rates);
     if (failure.isEmpty()) {
       finding.restoreLatest(out);
     }

@@ -319,7 +319,7 @@ final class Attribution {
                 }));
   }
 
-  /** A run without the harm says nothing if another violation may have concealed it. */
+  /** Returns empty for a run without the harm if another violation may have concealed that. */
   private Optional<Extent> extentOf(Optional<List<Failure>> run) {
     Harm harm = failure.signature().harm();
     return run.filter(

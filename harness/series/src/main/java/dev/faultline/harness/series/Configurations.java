@@ -4,7 +4,9 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -55,6 +57,18 @@ public record Configurations(Map<String, GivenOptions> byKey) {
         ClusterSettings.ARGUMENTS.word(),
         (_, all) -> all.startsWith(given) ? all.substring(given.length()).strip() : all);
     return Reproducer.of(key, options);
+  }
+
+  /** Describes {@code run}, which was derived from {@code original} on this night's build. */
+  Reproducer reproducer(Candidate run, Reproducer original) {
+    Map<ScenarioKey<?>, String> changed =
+        run.options()
+            .withValue(FaultSettings.PLAN, Optional.of(new PlanSource.Inline(run.plan())))
+            .texts();
+    changed.entrySet().removeAll(original(original).options().texts().entrySet());
+    Map<String, String> options = new LinkedHashMap<>(original.options());
+    options.putAll(byName(changed));
+    return Reproducer.of(original.configuration(), options);
   }
 
   static Map<String, String> byName(Map<ScenarioKey<?>, String> options) {

@@ -48,7 +48,7 @@ final class HuntNight {
    * Begins or continues the night in {@code directory}, whose runs so far have shown {@code
    * observed}.
    *
-   * @param campaign the night of the campaign that contains the hunt; null for a standalone hunt
+   * @param campaign the night of the campaign that contains the hunt; empty for a standalone hunt
    */
   HuntNight(
       HuntFile hunt,

@@ -1,7 +1,6 @@
 package dev.faultline.harness.series;
 
 import com.google.common.io.MoreFiles;
-import dev.faultline.checkers.CheckResult;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.setup.BuildKeeper;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -10,9 +9,9 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.vary.Candidate;
-import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.RunResults;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Reproducer;
@@ -59,10 +58,9 @@ record KeptFinding(StoredFinding run, Reproducer reproducer, boolean hasBuild) {
    * Returns what {@code run} has noted about a build that was not stored, or was evicted for it.
    */
   static Optional<String> buildWarning(Path run) throws IOException {
-    return FinishedRun.read(new RunDirectory(run)).stream()
-        .flatMap(each -> each.results().stream())
+    return RunResults.read(new RunDirectory(run).resultsJson()).checks().stream()
         .filter(result -> result.checker().equals(BuildKeeper.WARNING_SOURCE))
-        .map(CheckResult::summary)
+        .map(RunResults.Check::summary)
         .findFirst();
   }
 

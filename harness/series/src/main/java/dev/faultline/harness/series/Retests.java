@@ -5,15 +5,16 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.FixCheck;
-import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKinds;
+import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.FixEvidence;
 import dev.faultline.results.series.FixProgress;
 import dev.faultline.results.series.Harm;
 import dev.faultline.results.series.Identity;
 import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Signature;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
@@ -125,8 +126,8 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
                 result.progress(), rates.exitCode() == ExitCode.VALID, rates.describeForSeries());
       }
       // A configuration that was removed fails no night.
-      if (rates.newBuild().failed() > 0 && isTested) {
-        result.failure().ifPresent(run -> addFailure(run, kept, signature));
+      if (rates.isRefuted() && isTested && result.failure().isPresent()) {
+        addFailures(result.failure().get(), kept, stop);
       }
     } catch (UserError | EnvironmentException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -135,13 +136,19 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
     series.observed.addRetests(signature, soFar, runs.get());
   }
 
-  private void addFailure(RunReport run, KeptFinding kept, Signature finding) {
-    RunOutcome outcome = RunOutcome.of(kept.run().candidate(), run);
-    replays.failuresOf(outcome, kept.reproducer(), Optional.of(run)).stream()
-        .filter(each -> finding.explains(each.signature().with(finding.needs())))
-        // With further faults, it may be another finding.
-        .map(each -> each.attributedTo(finding.with(finding.needs().plus(each.kinds()))))
-        .forEach(series.observed::add);
+  /** Another bug can fail a retest too, so replays decide whose failure it is. */
+  private void addFailures(FixCheck.FailedRun run, KeptFinding kept, CompletableFuture<?> stop)
+      throws IOException, EnvironmentException {
+    Reproducer reproducer = replays.configurations().reproducer(run.candidate(), kept.reproducer());
+    RunOutcome outcome = RunOutcome.of(run.candidate(), run.report());
+    for (Failure failure : replays.failuresOf(outcome, reproducer, Optional.of(run.report()))) {
+      series.observed.add(failure);
+      if (run.candidate().isSimulated()) {
+        new Attribution(
+                failure, replays, series.observed, () -> remainingRuns.getAsLong() > 0, stop)
+            .name();
+      }
+    }
   }
 
   /** Returns whether every harm in {@code results} is that of another known finding. */
