@@ -23,6 +23,9 @@ public final class Gap {
   /** When its first failed request was sent. */
   final long startNanos;
 
+  /** The nodes through which it has had failures. */
+  final Set<String> nodes = new LinkedHashSet<>();
+
   int failures;
 
   /** The failures of requests that a follow-up sent again. */
@@ -62,6 +65,7 @@ public final class Gap {
   /** Adds a failure, which has the {@linkplain Attempt#describe described} {@code traits}. */
   void add(Attempt failure, List<String> traits) {
     failures++;
+    nodes.add(failure.node());
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(traits);
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
@@ -129,6 +133,12 @@ public final class Gap {
   /** Returns whether it closes only after many successes in a row through one node. */
   public boolean needsStreak() {
     return !subject.isArgument() && subject.kind.all.gap != null;
+  }
+
+  /** Returns whether nodes may refuse {@code failure} of its kind because others hold the data. */
+  public boolean mayBeOfOtherShard(Attempt failure) {
+    List<Trait> traits = failure.keys().isEmpty() ? failure.traits() : failure.keyTraits();
+    return !subject.isArgument() && traits.stream().anyMatch(subject.kind.sharding::mayDivide);
   }
 
   /** Returns whether it began after the subject had recovered from the last fault. */

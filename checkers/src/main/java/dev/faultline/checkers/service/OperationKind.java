@@ -110,6 +110,17 @@ final class OperationKind {
     successesInGap = all.gap == null ? 0 : successesInGap + 1;
   }
 
+  /**
+   * Returns whether the requests of {@code gap} may never have reached the node that holds them.
+   */
+  boolean mayBeMisrouted(Gap gap) {
+    return gap.subject.scope != Scope.SHARD
+        && allKinds.stream()
+            .anyMatch(
+                kind -> kind.servingNodes.count() > 1 && kind.sharding.divides(gap.subject.trait))
+        && !gap.nodes.containsAll(Objects.requireNonNullElse(anyKind, this).nodes.keySet());
+  }
+
   boolean hasReliableNode() {
     return nodes.values().stream().anyMatch(node -> node.streak >= RELIABLE_STREAK);
   }

@@ -30,6 +30,11 @@ public final class Outages {
   static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /** A kind says more than all requests, a node more than its keys, and a key more than a pair. */
+  private static final Comparator<Gap> MOST_TELLING_FIRST =
+      Comparator.comparing((Gap gap) -> gap.subject.kind.isAnyKind())
+          .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : Integer.MIN_VALUE);
+
   /** A period with a disturbance that is not a planned fault. */
   private record Period(long fromNanos, long untilNanos) {}
 
@@ -79,7 +84,7 @@ public final class Outages {
   /** Returns the gaps of an outage, the latest first. */
   public Optional<List<Gap>> find() {
     return interruptions.stream()
-        .sorted(Comparator.comparing(gap -> gap.subject.kind.isAnyKind())) // A kind says more.
+        .sorted(MOST_TELLING_FIRST)
         .map(List::of)
         .filter(this::isOutage)
         .findFirst()

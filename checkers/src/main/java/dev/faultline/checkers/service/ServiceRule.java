@@ -91,11 +91,14 @@ public final class ServiceRule {
     }
     long halfTimeNanos = followUp.startNanos() + followUp.limitNanos() / 2;
     // The oldest gap is the most general one: if a value fails, so does the last key that got it.
+    // That of a kind comes last, because it also counts the retries of a single failing request.
     List<Gap> lasting =
         view.gaps(Scope.values())
             .filter(gap -> gap.subject.lastSuccessNanos < followUp.startNanos())
             .filter(gap -> gap.startNanos < halfTimeNanos && gap.hasFailedSince(halfTimeNanos))
-            .sorted(Comparator.comparingLong(gap -> gap.startNanos))
+            .sorted(
+                Comparator.comparing((Gap gap) -> gap.subject.scope == Scope.KIND)
+                    .thenComparingLong(gap -> gap.startNanos))
             .toList();
     return lasting.stream()
         .filter(gap -> gap.retries >= MIN_RETRIES || isSignificant(gap, lasting))

@@ -220,7 +220,7 @@ public final class ServiceView {
       for (Subject argument : each.argumentsWith(traits)) {
         Gap gap = argument.failed(failure, description);
         if (gap != null && blamesArguments) {
-          addEvidence(gap, failure, false);
+          addEvidence(gap, failure, kind.mayBeMisrouted(gap));
         }
       }
     }

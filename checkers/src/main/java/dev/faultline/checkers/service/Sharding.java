@@ -38,6 +38,11 @@ final class Sharding {
     traits.forEach(turnsByTrait::remove);
   }
 
+  /** Like {@link #mayDivide}, but only once several nodes have served requests with such traits. */
+  boolean divides(Trait trait) {
+    return nodeCounts.containsKey(trait.names()) && mayDivide(trait);
+  }
+
   /** Returns whether a node may refuse {@code trait} because other nodes hold it. */
   boolean mayDivide(Trait trait) {
     return nodeCounts.getOrDefault(trait.names(), 0) < Math.max(2, nodes.size());

@@ -176,11 +176,15 @@ class GeneratedOutagesTest {
     for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       int keys = random.nextInt(2, 12);
+      boolean isPinned = keys > 3 && random.nextBoolean(); // No client sends one key to one node.
       int period = moves ? random.nextInt(6_000, 15_000) : Integer.MAX_VALUE;
       List<Event> events = new ArrayList<>();
       for (int now = 0; now < 30_000; now += 5) {
         int node = random.nextInt(3);
         int key = random.nextInt(keys);
+        if (isPinned && key == 0 && node == 0) {
+          continue;
+        }
         Json arguments =
             new Json.Obj(Map.of("account", Json.of(key)))
                 .with("amount", Json.of(random.nextInt(5)));

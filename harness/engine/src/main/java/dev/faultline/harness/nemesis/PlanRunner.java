@@ -186,13 +186,13 @@ public final class PlanRunner {
         });
   }
 
-  private void passGate(String id, Runnable restart) {
+  private void passGate(String id, Runnable fault) {
     // Waiting as the last restart cuts other steps short, which an upgrade must not be.
     boolean isLast = id.equals(finalRestartId) && restarts.isIdle();
     suspender.passGate(
         isLast,
         Duration.ZERO,
-        isLast ? () -> suspender.checkData(true, Duration.ZERO, restart) : restart);
+        isLast ? () -> suspender.checkData(true, Duration.ZERO, fault) : fault);
   }
 
   /** Like {@link #release}, but records the step as skipped for {@code reason}. */
@@ -220,7 +220,6 @@ public final class PlanRunner {
               : new Trigger.After(new Trigger.FaultStarted(predecessor), Duration.ZERO),
           () -> step.beginAfter(event, delay));
     } else if (step.definition().trigger() instanceof Trigger.At
-        && step.definition().fault().action().restartsTargets()
         && !(step.injector() instanceof RestartInjector)) {
       context.triggers.add(
           step.definition().trigger(), () -> passGate(step.definition().id(), step::begin));
@@ -335,11 +334,11 @@ public final class PlanRunner {
   }
 
   /**
-   * Makes timed kills and rollbacks wait for {@code gate}.
+   * Makes timed faults and rollbacks wait for {@code gate}.
    *
    * @param finalRestartId the ID of the step that restarts all nodes at the end, if the plan has it
    */
-  public void gateRestarts(RestartGate gate, String finalRestartId) {
+  public void gateFaults(FaultGate gate, String finalRestartId) {
     suspender.setGate(gate);
     this.finalRestartId = finalRestartId;
   }

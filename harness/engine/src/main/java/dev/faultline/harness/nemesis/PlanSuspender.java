@@ -16,7 +16,7 @@ final class PlanSuspender {
 
   private final StepContext context;
   private final Supplier<List<Step>> faultsInProgress;
-  private @Nullable RestartGate gate;
+  private @Nullable FaultGate gate;
 
   /** Null if restarts do not wait for reads. */
   @Nullable DataCheck dataCheck;
@@ -26,22 +26,22 @@ final class PlanSuspender {
     this.faultsInProgress = faultsInProgress;
   }
 
-  void setGate(RestartGate gate) {
+  void setGate(FaultGate gate) {
     this.gate = gate;
   }
 
   /**
-   * Runs {@code restart} once the gate is open. A restart that is not the last does not wait if it
-   * overlaps another fault, because that combination is what the plan tests.
+   * Runs {@code fault} once the gate is open. Unless it is the last restart, it does not wait if it
+   * overlaps another, because that combination is what the plan tests.
    *
    * @param maxWait see {@link #suspend}
    */
-  void passGate(boolean isLast, Duration maxWait, Runnable restart) {
-    RestartGate current = gate;
+  void passGate(boolean isLast, Duration maxWait, Runnable fault) {
+    FaultGate current = gate;
     if (current == null
         || !(isLast || faultsInProgress.get().isEmpty())
         || !current.isClosed(isLast)) {
-      restart.run();
+      fault.run();
       return;
     }
     var _ =
@@ -50,7 +50,7 @@ final class PlanSuspender {
             .thenAccept(isOpen -> {
               if (isOpen) {
                 resume();
-                context.access.loop.post(restart);
+                context.access.loop.post(fault);
               }
             });
   }

@@ -9,7 +9,7 @@ import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
 import dev.faultline.harness.run.lifecycle.PhaseRunner.RunPhase;
-import dev.faultline.harness.run.load.RestartDelay;
+import dev.faultline.harness.run.load.FaultDelay;
 import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Steers a run by its {@link ServiceView}: restarts wait for an open interval without success, and
+ * Steers a run by its {@link ServiceView}: faults wait for an open interval without success, and
  * more requests follow the recovery. Confined to the scheduler's thread.
  */
 final class ServicePhases {
@@ -28,7 +28,7 @@ final class ServicePhases {
   private final RunContext run;
   private final ServiceView view;
   private final ServiceFollowUp followUp;
-  private final RestartDelay restartDelay;
+  private final FaultDelay faultDelay;
   private boolean isCheckingBeforeRestart;
   private final Optional<SchedulingDelayMeter> pauses;
 
@@ -42,14 +42,14 @@ final class ServicePhases {
     run.log.onStored(_ -> view.disturbedUntil(run.environment.messageFaultsUntilNanos()));
     this.followUp = new ServiceFollowUp(run.log, view, run.scenario, this::isCancelled);
     OpenIntervals open = new OpenIntervals(view);
-    this.restartDelay =
-        new RestartDelay(
+    this.faultDelay =
+        new FaultDelay(
             open,
             run.trickle,
             run.scenario.recoveryTimeout(),
             run.log,
             run.environment::stopBackgroundFaults);
-    run.nemesis.gateRestarts(restartDelay, FaultSettings.FINAL_RESTART.word());
+    run.nemesis.gateFaults(faultDelay, FaultSettings.FINAL_RESTART.word());
     run.nemesis
         .restarts()
         .holdRollback(
@@ -112,7 +112,7 @@ final class ServicePhases {
 
   /** Returns a future that completes if the main phase must end, because an outage lasts. */
   CompletableFuture<?> lastingOutage() {
-    return restartDelay.timedOut();
+    return faultDelay.timedOut();
   }
 
   /** Returns whether a restart could hide that requests hang. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a failed request through one node after the other, until its gap closes or the time is up.
+ * If it may belong to another node's shard, the others then get a request that they have served.
  * Nothing else is sent meanwhile. Confined to the scheduler's thread.
  */
 final class Repetition {
@@ -36,7 +37,7 @@ final class Repetition {
   private final NodeClients clients;
   private final Gap gap;
   private final Attempt original;
-  private final Operation operation;
+  private final Operation failed;
   private final long startNanos;
   private final CompletableFuture<Boolean> gaveUp = new CompletableFuture<>();
   private final Deque<String> round = new ArrayDeque<>();
@@ -45,6 +46,7 @@ final class Repetition {
   private final Set<String> silentNodes = new LinkedHashSet<>();
   private int rounds;
   private boolean mayHaveTakenEffect;
+  private boolean wasServed;
 
   /** Whether the key must first get the value that a compare-and-set expects. */
   private boolean needsExpectedValue;
@@ -54,14 +56,14 @@ final class Repetition {
       NodeClients clients,
       Gap gap,
       Attempt original,
-      Operation operation,
+      Operation failed,
       List<String> nodes) {
     this.followUp = followUp;
     this.scheduler = followUp.scheduler;
     this.clients = clients;
     this.gap = gap;
     this.original = original;
-    this.operation = operation;
+    this.failed = failed;
     this.failingNodes = new LinkedHashSet<>(nodes);
     this.startNanos = scheduler.nowNanos();
     this.mayHaveTakenEffect = !Objects.requireNonNull(original.error()).definite();
@@ -98,15 +100,22 @@ final class Repetition {
     } else if (round.isEmpty()) {
       boolean isLate = scheduler.nowNanos() - startNanos >= followUp.limit.toNanos() / 2;
       scheduler.after((isLate ? LATE_PAUSE : ServiceFollowUp.POLL_INTERVAL).toNanos(), this::run);
-    } else if (needsExpectedValue && operation instanceof Operation.CompareAndSet cas) {
-      clients.attempt(
-          round.remove(), new Operation.Write(cas.key(), cas.expected()), this::onAnswer);
     } else {
-      clients.attempt(round.remove(), operation, this::onAnswer);
+      String node = round.remove();
+      Operation operation =
+          wasServed && gap.mayBeOfOtherShard(original)
+              ? Objects.requireNonNullElse(followUp.served.get(original.kind(), node), failed)
+              : failed;
+      clients.attempt(
+          node,
+          needsExpectedValue && operation instanceof Operation.CompareAndSet cas
+              ? new Operation.Write(cas.key(), cas.expected())
+              : operation,
+          attempt -> onAnswer(operation, attempt));
     }
   }
 
-  private void onAnswer(Attempt attempt) {
+  private void onAnswer(Operation operation, Attempt attempt) {
     String node = attempt.node();
     OperationError error = attempt.error();
     silentNodes.remove(node);
@@ -119,14 +128,15 @@ final class Repetition {
       needsExpectedValue = true;
     } else if (error == null || isRejection(error)) {
       mayHaveTakenEffect = true;
-      record(attempt, null);
+      wasServed = true;
+      record(operation, attempt, null);
       if (gap.needsStreak()) {
         round.addFirst(node);
       } else {
         failingNodes.remove(node);
       }
     } else {
-      record(attempt, error);
+      record(operation, attempt, error);
       if (attempt.isUnanswered()) {
         silentNodes.add(node);
       }
@@ -135,7 +145,7 @@ final class Repetition {
   }
 
   /** The write that prepares a compare-and-set counts as a part of it. */
-  private void record(Attempt attempt, @Nullable OperationError error) {
+  private void record(Operation operation, Attempt attempt, @Nullable OperationError error) {
     followUp.record(
         Attempt.retry(
             operation.f(),
@@ -150,8 +160,8 @@ final class Repetition {
   /** If an earlier attempt may have taken effect, the system may reject this as a duplicate. */
   private boolean isRejection(OperationError error) {
     boolean mayBeDuplicate =
-        operation instanceof ObjectOperation
-            && !operation.isReadOnly()
+        failed instanceof ObjectOperation
+            && !failed.isReadOnly()
             && mayHaveTakenEffect
             && !error.code().equals(Objects.requireNonNull(original.error()).code());
     return Rejections.includes(error, false) || (mayBeDuplicate && Rejections.isConflict(error));

@@ -1,6 +1,8 @@
 package dev.faultline.harness.run.load;
 
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.MapMaker;
+import com.google.common.collect.Table;
 import dev.faultline.checkers.service.Attempt;
 import dev.faultline.checkers.service.FollowUp;
 import dev.faultline.checkers.service.Gap;
@@ -64,6 +66,9 @@ public final class ServiceFollowUp {
   /** The operations of the attempts that the view still refers to and that can be sent again. */
   private final Map<Attempt, Operation> repeatable = new MapMaker().weakKeys().makeMap();
 
+  /** For each kind and node, the latest operation that succeeded and can be sent again. */
+  final Table<String, String, Operation> served = HashBasedTable.create();
+
   private final Set<String> blockingFunctions = new LinkedHashSet<>();
 
   /** The requests that the current follow-up has sent again. */
@@ -99,6 +104,11 @@ public final class ServiceFollowUp {
     Operation operation = finished.operation();
     if (Repetition.supports(operation) && (!finished.wasServed() || hasWorkloadEnded)) {
       latest.ifPresent(attempt -> repeatable.put(attempt, operation));
+    }
+    if (Repetition.supports(operation)) {
+      latest
+          .filter(attempt -> attempt.error() == null)
+          .ifPresent(success -> served.put(success.kind(), success.node(), operation));
     }
     if (asksToWait(operation) && blockingFunctions.add(operation.f())) {
       view.declareBlocking(operation.f());

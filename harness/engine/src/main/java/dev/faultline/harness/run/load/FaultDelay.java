@@ -4,7 +4,7 @@ import dev.faultline.checkers.service.Gap;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.stats.RestartProperties;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.nemesis.RestartGate;
+import dev.faultline.harness.nemesis.FaultGate;
 import dev.faultline.harness.run.events.RunLog;
 import dev.faultline.harness.run.health.Trickle;
 import java.time.Duration;
@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Delays restarts during an outage that no fault explains, because a restart would cure a leak or a
- * deadlock. If the outage lasts, the main phase ends without the restart, and the checks after
- * healing judge the cluster. Confined to the scheduler's thread.
+ * Delays faults during an outage that no fault explains, because a fault would excuse it, and a
+ * restart would cure a leak or a deadlock. If the outage lasts, the main phase ends without the
+ * fault, and the checks after healing judge the cluster. Confined to the scheduler's thread.
  */
-public final class RestartDelay implements RestartGate {
+public final class FaultDelay implements FaultGate {
   /** Elections and pauses for garbage collection are usually shorter. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(2);
 
@@ -31,8 +31,8 @@ public final class RestartDelay implements RestartGate {
   private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
   private final List<Gap> awaited = new ArrayList<>();
 
-  /** Creates a gate that delays each restart by at most {@code timeout}. */
-  public RestartDelay(
+  /** Creates a gate that delays each fault by at most {@code timeout}. */
+  public FaultDelay(
       OpenIntervals open,
       Trickle trickle,
       Duration timeout,
@@ -61,7 +61,7 @@ public final class RestartDelay implements RestartGate {
     return isOutageOngoing();
   }
 
-  /** A kill during the recovery from another fault finds bugs, so it usually does not wait. */
+  /** A fault during the recovery from another one finds bugs, so it usually does not wait. */
   private boolean mustAwait(Gap outage, boolean isLast) {
     return isLast
         ? outage.isSpontaneous() || outage.hasLasted(MIN_OUTAGE)
@@ -83,7 +83,7 @@ public final class RestartDelay implements RestartGate {
     if (!isOutageOngoing()) {
       return CompletableFuture.completedFuture(true);
     }
-    log.announce("delaying a restart: " + awaited.getFirst() + " keeps failing");
+    log.announce("delaying a fault: " + awaited.getFirst() + " keeps failing");
     CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
     // The last quarter has full load again, so that a rare operation is attempted.
     trickle.awaitReplica(scheduler.nowNanos(), timeout);

@@ -2,14 +2,11 @@ package dev.faultline.harness.nemesis;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * Holds back a step that restarts nodes while the restart could hide a bug. Called on the event
- * loop.
- */
-public interface RestartGate {
+/** Holds back a fault while it could hide a bug. Called on the event loop. */
+public interface FaultGate {
 
   /**
-   * Returns whether a restart must wait now.
+   * Returns whether a fault must wait now.
    *
    * @param isLast whether the run will hardly test the nodes' present version afterwards, as with
    *     the final restart or a rollback
