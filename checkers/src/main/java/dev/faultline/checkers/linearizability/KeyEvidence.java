@@ -229,7 +229,7 @@ final class KeyEvidence {
         : Optional.empty();
   }
 
-  /** Counts the lost values and garbage reads of an invalid set, drained queue or register. */
+  /** Counts the lost and wrong values of an invalid set, drained queue or register. */
   Map<ObjectAnomaly, Long> countHarm(Limits limits) {
     try {
       if (keyHistory.invocations().length * BYTES_PER_OPERATION > limits.memoryBytes()) {
@@ -237,7 +237,7 @@ final class KeyEvidence {
       }
       List<TimedOperation> all = nonFailedOperations(limits);
       if (keyHistory.model() instanceof SetOfValues) {
-        return Map.of(ObjectAnomaly.LOST_WRITE, SetOfValues.countLost(all));
+        return SetOfValues.countHarm(all);
       }
       return isDrained()
           ? Map.of(ObjectAnomaly.LOST_WRITE, UnorderedQueue.countLost(all))

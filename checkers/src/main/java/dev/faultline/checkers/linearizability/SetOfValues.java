@@ -4,10 +4,12 @@ import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +114,8 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
     };
   }
 
-  /** Returns the number of acknowledged elements that were not removed, but the last read lacks. */
-  static long countLost(List<TimedOperation> operations) {
+  /** Counts the acknowledged elements that the last read lacks without a removal, and repeats. */
+  static Map<ObjectAnomaly, Long> countHarm(List<TimedOperation> operations) {
     Set<Json> explained = new HashSet<>();
     TimedOperation last = null;
     for (TimedOperation each : operations) {
@@ -124,14 +126,21 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
       }
     }
     if (last == null) {
-      return 0;
+      return Map.of();
     }
     TimedOperation read = last;
-    explained.addAll(Members.elements(read.call().result()));
-    return operations.stream()
-        .filter(each -> each.call().f().equals(ADD) && each.precedes(read))
-        .filter(add -> !explained.contains(add.call().argument()))
-        .count();
+    List<Json> found = Members.elements(read.call().result());
+    explained.addAll(found);
+    long lost =
+        operations.stream()
+            .filter(each -> each.call().f().equals(ADD) && each.precedes(read))
+            .filter(add -> !explained.contains(add.call().argument()))
+            .count();
+    return Map.of(
+        ObjectAnomaly.LOST_WRITE,
+        lost,
+        ObjectAnomaly.DUPLICATE_ELEMENT,
+        found.size() - found.stream().distinct().count());
   }
 
   private static boolean matchesRead(Set<Json> state, Json result) {

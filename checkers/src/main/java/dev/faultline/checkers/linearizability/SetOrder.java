@@ -190,7 +190,9 @@ final class SetOrder {
           .filter(element -> !additions.containsKey(element))
           .forEach(element -> ensureAdded(element, operation, completing));
       if (found.cardinality() < query.resultSize()) {
-        throw new NoOrderException(Contradiction.of(operation)); // A duplicate element.
+        throw new NoOrderException(
+            Contradiction.of(operation)
+                .withExplainer(violation -> explainDuplicate(violation.formatter(), operation)));
       }
       toAdd.stream().forEach(element -> ensureAdded(element, operation, completing));
       BitSet missed = (BitSet) presentElementIds.clone();
@@ -247,6 +249,21 @@ final class SetOrder {
                     + formatter.timeBetween(observerCompletion, added)
                     + " before any client began to add it",
                 adds));
+  }
+
+  private Optional<Explanation> explainDuplicate(OperationFormatter formatter, int read) {
+    Set<Json> seen = new HashSet<>();
+    return elements(read).stream()
+        .filter(element -> !seen.add(element))
+        .findFirst()
+        .map(element -> "read element " + OperationFormatter.abbreviatedJson(element) + " twice")
+        .map(action ->
+            new Explanation(
+                ObjectAnomaly.DUPLICATE_ELEMENT,
+                formatter.describeAt(operations.invocation(read), action),
+                List.of(),
+                null,
+                ObjectAnomaly.NOT_LINEARIZABLE));
   }
 
   /** Explains that {@code later} missed an element that {@code observer} had observed or added. */

@@ -36,9 +36,7 @@ public final class RestartProperties {
   /** A final test command was not run before a rollback, because it is not repeatable. */
   public record CommandDeferred(String command, String file) implements Fact {}
 
-  /**
-   * The fault plan ended before a restart, which would have hidden the {@code failing} requests.
-   */
+  /** The fault plan ended before a fault, which would have hidden the {@code failing} requests. */
   public record PlanAbandoned(String failing) implements Fact {}
 
   private RestartProperties() {}

@@ -24,6 +24,12 @@ class SetAnomaliesTest {
   }
 
   @Test
+  void anElementAmongManyThatIsReadTwice() {
+    adds().did(1, "read", elements(MANY).replace("]", ",7]"));
+    Sentences.check(ObjectAnomaly.DUPLICATE_ELEMENT, violation("set", script));
+  }
+
+  @Test
   void anElementAmongManyThatIsAddedLaterAndAgain() {
     adds().did(1, "read", elements(MANY + 1));
     script.did(0, "add", "" + MANY).did(0, "add", "" + MANY);

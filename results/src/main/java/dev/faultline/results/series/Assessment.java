@@ -129,6 +129,7 @@ public final class Assessment {
   /** Returns the accepted identifiers that belong to no finding of the series. */
   List<String> unusedAcceptances() {
     Set<String> unused = new TreeSet<>(accepted.keySet());
+    findings.forEach(each -> unused.remove(each.acceptingId()));
     for (Entry entry : entries) {
       unused.remove(entry.signature().id());
       IntStream.range(0, entry.baseline().raises())
@@ -297,8 +298,12 @@ public final class Assessment {
                         && siblings.stream().noneMatch(other -> hasShown(other, each)));
     // Only an experiment can have separated it from that one, whose identifier covers its runs.
     boolean isHiddenByOther =
-        acceptedFindings.stream().anyMatch(other -> other.hides(signature))
-            || earlier.unfixed().anyMatch(other -> other.signature().hides(signature));
+        Stream.of(
+                acceptedFindings.stream(),
+                groups.keySet().stream(),
+                earlier.unfixed().map(Entry::signature))
+            .flatMap(others -> others)
+            .anyMatch(other -> other.hides(signature));
     boolean wasTested =
         failures.stream()
             .anyMatch(each ->

@@ -149,7 +149,7 @@ public record Failure(
 
   /** Returns an identifier of an earlier release that accepts its symptoms. */
   Optional<String> acceptedBySymptoms(Set<String> acceptedIds) {
-    return signature.harm().acceptedAs(symptoms, acceptedIds);
+    return signature.acceptedAs(symptoms, acceptedIds);
   }
 
   /** Returns the run's directory, unless it has none or that has been deleted. */

@@ -59,10 +59,9 @@ public record Harm(String key, String title, boolean namesCause) {
           Map.entry(CORRUPT, words(ObjectAnomaly.GARBAGE_READ)),
           Map.entry(REFUSED, words(ObjectAnomaly.ABORTED_READ, Anomaly.G1A)));
 
-  /** These show that some data is wrong, but not how. Each of the classes can cause them. */
+  /** These show that a stored value is wrong, but not how. Each of the classes can cause them. */
   private static final List<String> UNSPECIFIC =
       words(
-          ObjectAnomaly.NOT_LINEARIZABLE,
           ObjectAnomaly.FALSE_REFUSAL,
           ReplicaAnomaly.DIVERGED_CONTENTS,
           ReplicaAnomaly.DIVERGED_REVISIONS);
@@ -73,6 +72,7 @@ public record Harm(String key, String title, boolean namesCause) {
               UNSPECIFIC,
               words(Anomaly.values()),
               words(
+                  ObjectAnomaly.NOT_LINEARIZABLE,
                   ReplicaAnomaly.DECREASED_REVISION,
                   RevisionAnomaly.DUPLICATE_REVISION,
                   RevisionAnomaly.STALE_REVISION))

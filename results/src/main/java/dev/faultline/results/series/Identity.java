@@ -24,6 +24,13 @@ public record Identity(String system, String workload, FindingKind kind) {
     return kind.checker().equals(ANSWERS) && kind.violation().contains(" F-");
   }
 
+  /** Returns the symptom that earlier releases reported for the same evidence. */
+  Identity formerly() {
+    return kind.alias().isEmpty()
+        ? this
+        : new Identity(system, workload, new FindingKind(kind.checker(), kind.alias()));
+  }
+
   /** Returns the title of the kind, without the identifier that a difference ends with. */
   String title() {
     return kind.title().replace(" " + shortName(), "");

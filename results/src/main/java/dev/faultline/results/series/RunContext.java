@@ -79,12 +79,12 @@ public record RunContext(
     Map<Identity, String> accepted = new LinkedHashMap<>();
     Harm.group(symptoms)
         .forEach((harm, group) -> {
+          Signature signature = new Signature(system, harm, conditions);
           Optional<String> id =
-              new Signature(system, harm, conditions)
-                  .acceptedAs(acceptedIds).stream()
-                      .map(Signature::id)
-                      .findFirst()
-                      .or(() -> harm.acceptedAs(group, acceptedIds));
+              signature.acceptedAs(acceptedIds).stream()
+                  .map(Signature::id)
+                  .findFirst()
+                  .or(() -> signature.acceptedAs(group, acceptedIds));
           group.forEach(symptom ->
               id.or(() -> symptom.acceptedAs(acceptedIds))
                   .ifPresent(found -> accepted.put(symptom, found)));

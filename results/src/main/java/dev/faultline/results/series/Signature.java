@@ -1,6 +1,7 @@
 package dev.faultline.results.series;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -44,6 +45,20 @@ public record Signature(String system, Harm harm, Conditions needs) {
 
   public Signature with(Conditions otherNeeds) {
     return new Signature(system, harm, otherNeeds);
+  }
+
+  /** Returns an identifier of an earlier release that accepts the {@code symptoms} of its harm. */
+  Optional<String> acceptedAs(List<Identity> symptoms, Set<String> acceptedIds) {
+    Set<Harm> former = Harm.group(symptoms.stream().map(Identity::formerly).toList()).keySet();
+    return harm.acceptedAs(symptoms, acceptedIds)
+        .or(() ->
+            former.stream()
+                .filter(each -> former.size() == 1 && !each.equals(harm))
+                .flatMap(
+                    each -> new Signature(system, each, needs).acceptedAs(acceptedIds).stream())
+                .filter(each -> former.contains(each.harm))
+                .map(Signature::id)
+                .findFirst());
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.faultline.results.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.explain.Tally;
 import dev.faultline.results.series.FixEvidence.Retests;
@@ -186,6 +187,50 @@ class AssessmentTest {
     runs(1, 5, "pause", LOST);
 
     assertThat(endNight("b")).contains(Status.NEW);
+  }
+
+  @Test
+  void acceptedLossesDoNotAcceptAViolationWithoutAClass() {
+    runs(5, 5, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(5, 5, "kill", "linearizable: no-order");
+
+    assertThat(endNight("b")).containsExactly(Status.NEW, Status.NOT_SEEN);
+  }
+
+  @Test
+  void anIdentifierKeepsAcceptingAViolationThatHasSinceGotAClass() {
+    runs(5, 5, "kill", "linearizable: no-order");
+    endNight("a");
+    acceptAll();
+    ledger = Ledger.EMPTY;
+    FindingKind duplicate = new FindingKind("linearizable", "duplicate-element", "no-order");
+    Failure.allIn(
+            RunContext.of("kv", Conditions.of("kill")),
+            List.of(new Identity("system", "set", duplicate)),
+            "",
+            1,
+            Reproducer.of("kill", Map.of()),
+            "")
+        .forEach(tonight::add);
+
+    assertThat(endNight("b")).containsExactly(Status.ACCEPTED);
+    assertThat(findings.getFirst().title()).startsWith("Write applied more than once");
+  }
+
+  @Test
+  void ofTwoFindingsOfOneNightTheAcceptedOneDoesNotHideTheOther() {
+    runs(2, 5, "kill", LOST);
+    prove("kill");
+    runs(2, 5, "kill,power-loss", LOST);
+    prove("kill", "power-loss");
+    endNight("a");
+    accepted.put("F-b1d2d202", "known");
+    runs(2, 5, "kill", LOST);
+    runs(2, 5, "kill,power-loss", LOST);
+
+    assertThat(endNight("b")).containsExactly(Status.KNOWN, Status.ACCEPTED);
   }
 
   @Test

@@ -33,6 +33,8 @@ public enum ObjectAnomaly implements Finding.Kind {
   DUPLICATE_ID("Duplicate ID"),
   /** A read of a set missed an element that had been added or read. */
   MISSING_ELEMENT("Missing element"),
+  /** A read of a set returned an element twice. */
+  DUPLICATE_ELEMENT("Duplicate element"),
   /** Two reads of a set each missed an element that the other saw. */
   LONG_FORK("Long fork"),
   /** A value was dequeued more often than it was enqueued. */

@@ -15,13 +15,14 @@ import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Signature;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The experiments that decide which finding one failure belongs to. They record their results in
@@ -56,7 +57,7 @@ final class Attribution {
   private final BooleanSupplier hasBudget;
   private final CompletableFuture<?> stop;
   private final Conditions plannedKinds;
-  private @Nullable Boolean isWorseInReplay;
+  private final Map<UnaryOperator<Candidate>, Boolean> isWorseByBuild = new HashMap<>();
 
   Attribution(
       Failure failure,
@@ -192,7 +193,8 @@ final class Attribution {
           proven = proven.plus(kind);
         }
       }
-    } else if (!stop.isDone()) {
+    } else if (arm(needs).run(0).orElse(Extent.NONE).violations()
+        >= failure.extent().violations()) {
       hidden.forEach(observed::addRefuted);
     }
     Conditions added = proven.minus(needs);
@@ -256,10 +258,10 @@ final class Attribution {
   /** Replays the failure on the old build, once. */
   private boolean isWorseThan(UnaryOperator<Candidate> oldBuild)
       throws IOException, EnvironmentException {
-    if (isWorseInReplay == null) {
-      isWorseInReplay = exceeds(ofBuild(oldBuild));
+    if (!isWorseByBuild.containsKey(oldBuild)) {
+      isWorseByBuild.put(oldBuild, exceeds(ofBuild(oldBuild)));
     }
-    return isWorseInReplay;
+    return isWorseByBuild.getOrDefault(oldBuild, false);
   }
 
   private static Arm collecting(Arm arm, List<Extent> results) {

@@ -6,6 +6,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Ledger;
+import dev.faultline.results.series.Night;
 import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Signature;
 import java.io.IOException;
@@ -50,6 +51,9 @@ final class FollowUps {
 
   /** A long hunt is better spent on new runs than on more failures with the same faults. */
   private static final int MAX_EXAMINED_OF_CLASS = 8;
+
+  private static final Comparator<Signature> FEWEST_NEEDS_FIRST =
+      Comparator.comparingInt(each -> each.needs().names().size());
 
   private final Series series;
   private final Observations observed;
@@ -267,10 +271,7 @@ final class FollowUps {
 
   private void examine(Failure failure, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
-    Signature finding =
-        suspectsOf(failure).stream()
-            .min(Comparator.comparingInt(each -> each.needs().names().size()))
-            .orElse(null);
+    Signature finding = suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST).orElse(null);
     if (finding == null) {
       return;
     }
@@ -285,26 +286,44 @@ final class FollowUps {
     elapsedNanos += System.nanoTime() - startNanos;
     nameNewFailures();
     startNanos = System.nanoTime();
-    Optional<UnaryOperator<Candidate>> oldBuild =
-        entry
-            .filter(each -> !series.night.build().equals(each.keptBuild()))
-            .filter(_ -> !finding.harm().namesCause()) // An error occurs once in a run.
-            .flatMap(series::kept)
-            .flatMap(kept -> kept.buildFor(failure, configurations()));
+    Optional<UnaryOperator<Candidate>> oldBuild = oldBuild(finding, failure);
     attribution.checkOtherFaults(
         suspectsOf(failure),
         oldBuild,
         /* isOnlyListed= */ entry.isEmpty() && !observed.shows(finding));
     List<Signature> known = suspectsOf(failure);
-    if (oldBuild.isPresent()
-        && !observed.isWorse(finding)
-        && known.stream().noneMatch(other -> other.hides(finding))) {
-      // The violations of other findings must not make this one worse.
-      Optional<Attribution> alone =
-          known.size() == 1 ? Optional.of(attribution) : attribution.reducedTo(finding.needs());
-      if (alone.isPresent()) {
-        alone.get().compareBuilds(entry.orElseThrow(), oldBuild.get());
+    for (Signature each : known.stream().sorted(FEWEST_NEEDS_FIRST).toList()) {
+      Optional<UnaryOperator<Candidate>> kept =
+          each.equals(finding) ? oldBuild : oldBuild(each, failure);
+      if (kept.isPresent() && known.stream().noneMatch(observed::isWorse)) {
+        // The violations of other findings must not make this one worse.
+        Optional<Attribution> alone =
+            known.size() == 1 ? Optional.of(attribution) : attribution.reducedTo(each.needs());
+        if (alone.isPresent()) {
+          alone.get().compareBuilds(series.earlier().entry(each).orElseThrow(), kept.get());
+        }
       }
     }
+  }
+
+  /**
+   * Returns what moves {@code failure} to the build with which {@code finding} is compared. Its
+   * runs also have the findings that need fewer faults, so that is the latest of their kept builds.
+   */
+  private Optional<UnaryOperator<Candidate>> oldBuild(Signature finding, Failure failure) {
+    List<String> builds = series.earlier().nights().stream().map(Night::build).toList();
+    List<Optional<Ledger.Entry>> entries =
+        Stream.concat(
+                Stream.of(finding), suspectsOf(failure).stream().filter(it -> it.hides(finding)))
+            .map(series.earlier()::entry)
+            .toList();
+    return entries.stream()
+        .flatMap(Optional::stream)
+        .max(Comparator.comparingInt(each -> builds.lastIndexOf(String.valueOf(each.keptBuild()))))
+        .filter(_ -> entries.stream().allMatch(Optional::isPresent))
+        .filter(each -> !series.night.build().equals(each.keptBuild()))
+        .filter(_ -> !finding.harm().namesCause()) // An error occurs once in a run.
+        .flatMap(series::kept)
+        .flatMap(kept -> kept.buildFor(failure, configurations()));
   }
 }
