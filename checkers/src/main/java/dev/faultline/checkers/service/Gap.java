@@ -3,7 +3,9 @@ package dev.faultline.checkers.service;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An interval in which a {@link Subject} had failures and no success. Not thread-safe. */
 public final class Gap {
@@ -47,7 +49,10 @@ public final class Gap {
   private Attempt lastFailure;
 
   /** The last failure that counted as {@link #evidence}; until there is one, the first failure. */
-  Attempt lastEvidence;
+  private Attempt lastEvidence;
+
+  /** The last failure on the node that served last. The others may refuse for their own reasons. */
+  private @Nullable Attempt failureOfLastServer;
 
   private long firstEvidenceNanos;
   private long lastSentNanos;
@@ -66,6 +71,7 @@ public final class Gap {
   void add(Attempt failure, List<String> traits) {
     failures++;
     nodes.add(failure.node());
+    failureOfLastServer = failure.node().equals(subject.lastServer) ? failure : failureOfLastServer;
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(traits);
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
@@ -116,6 +122,11 @@ public final class Gap {
   /** Returns when its last failure outside of faults completed. */
   long endNanos() {
     return lastEvidence.completedNanos();
+  }
+
+  /** Returns the failure that best shows its cause. */
+  Attempt example() {
+    return Objects.requireNonNullElse(failureOfLastServer, lastEvidence);
   }
 
   /** Returns the failure that was sent last. */

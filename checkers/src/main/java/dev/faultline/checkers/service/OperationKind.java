@@ -81,12 +81,6 @@ final class OperationKind {
             arguments.computeIfAbsent(each, _ -> new Subject(this, each, failure.invokedNanos())));
   }
 
-  /** Notes a failure that directly followed a success through its node. */
-  void relapsed(List<Trait> traits, Attempt failure) {
-    relapses++;
-    track(traits, failure);
-  }
-
   /** Returns the subjects of those {@code traits} that are tracked. */
   List<Subject> argumentsWith(List<Trait> traits) {
     return traits.stream()
@@ -114,11 +108,21 @@ final class OperationKind {
    * Returns whether the requests of {@code gap} may never have reached the node that holds them.
    */
   boolean mayBeMisrouted(Gap gap) {
-    return gap.subject.scope != Scope.SHARD
-        && allKinds.stream()
-            .anyMatch(
-                kind -> kind.servingNodes.count() > 1 && kind.sharding.divides(gap.subject.trait))
+    return isSharded(gap.subject.trait)
         && !gap.nodes.containsAll(Objects.requireNonNullElse(anyKind, this).nodes.keySet());
+  }
+
+  /** Returns those {@code traits} by which the nodes divide the requests. */
+  List<Trait> shardedAmong(List<Trait> traits) {
+    return traits.stream().filter(this::isSharded).toList();
+  }
+
+  /** A kind can be too rare to show it, so any kind that several nodes serve will do. */
+  private boolean isSharded(Trait trait) {
+    return trait.scope() != Scope.SHARD
+        && sharding.mayDivide(trait)
+        && allKinds.stream()
+            .anyMatch(kind -> kind.servingNodes.count() > 1 && kind.sharding.divides(trait));
   }
 
   boolean hasReliableNode() {

@@ -75,7 +75,7 @@ public final class ServiceRule {
             report(
                 gaps,
                 List.copyOf(outages.interruptions),
-                gaps.getFirst().lastEvidence,
+                gaps.getFirst().example(),
                 gaps.stream().mapToLong(outages::unexcusedNanos).sum()));
   }
 
@@ -155,14 +155,15 @@ public final class ServiceRule {
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
-        "from %s, %s %s for %s%s with no fault active; the last of %s ended with %s%s"
+        "from %s, %s %s for %s%s with no fault active; %s failed, the last on %s with %s%s"
             .formatted(
                 Times.instant(series.getLast().startNanos),
                 gap.describeAmong(others),
                 gap.subject.scope == Scope.KIND ? "failed in most attempts" : "kept failing",
                 Times.duration(nanos),
                 series.size() > 1 ? " in " + series.size() + " outages" : "",
-                Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "failed attempt"),
+                Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "attempt"),
+                last.node(),
                 FrequentErrors.describe(Objects.requireNonNull(last.error())),
                 last.code().equals("http-429") ? "; if that is a rate limit, lower --rate" : ""));
   }

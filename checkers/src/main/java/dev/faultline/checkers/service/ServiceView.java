@@ -187,21 +187,30 @@ public final class ServiceView {
             || failure.metContention()
             || failure.blamesClient()
             || (failure.isUnanswered() && waits.mayHaveWaited(failure));
+    List<Trait> traits =
+        isDisturbed || node.gap != null ? trackedTraits(failure) : failure.traits();
+    List<Trait> sharded = kind.shardedAmong(traits);
+    boolean isOfOtherShard =
+        !sharded.isEmpty()
+            && !failure.isUnanswered()
+            && !kind.sharding.wasLastServedBy(failure.node(), sharded);
     // The node serves other arguments. However, transactions on a popular key can all conflict.
     boolean blamesArguments =
         !isDisturbed
             && !isExcused
             && !failure.isTransaction()
             && node.gap == null
+            && (node.streak > 0 || !isOfOtherShard)
             && node.lastSuccessNanos > lastDisturbedNanos;
     node.streak = failure.foundLockHeld() ? node.streak : 0;
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
     kind.servingNodes.failed(failure);
     List<String> description = failure.describe();
-    Gap nodeGap = node.failed(failure, description);
+    kind.sharding.failed(failure.node(), traits, /* isRelapse= */ blamesArguments);
+    Gap nodeGap = isOfOtherShard ? null : node.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
-      boolean isReplaced = kind.hasEnoughNodesSince(nodeGap.startNanos);
+      boolean isReplaced = sharded.isEmpty() && kind.hasEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
@@ -211,11 +220,10 @@ public final class ServiceView {
       }
     }
     kind.track(failure.keyTraits(), failure);
-    List<Trait> traits = blamesArguments ? failure.traits() : trackedTraits(failure);
-    kind.sharding.failed(traits);
     for (OperationKind each : List.of(kind, anyKind)) {
       if (blamesArguments) {
-        each.relapsed(traits, failure);
+        each.relapses++;
+        each.track(traits, failure);
       }
       for (Subject argument : each.argumentsWith(traits)) {
         Gap gap = argument.failed(failure, description);

@@ -31,6 +31,9 @@ final class Subject {
   /** When the latest successful request was sent. */
   long lastSuccessNanos = ServiceView.NEVER;
 
+  /** The node of the latest success. */
+  String lastServer = "";
+
   /** Null if the latest request succeeded. */
   @Nullable Gap gap;
 
@@ -56,6 +59,7 @@ final class Subject {
     sampledFailures += Math.min(failures, MAX_SAMPLED_FAILURES);
     sampledSuccesses += failures < MAX_SAMPLED_FAILURES ? 1 : 0;
     successes++;
+    lastServer = success.node();
     streak++;
     lastSuccessNanos = Math.max(lastSuccessNanos, success.invokedNanos());
     Gap ended = gap;

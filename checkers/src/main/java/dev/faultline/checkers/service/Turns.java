@@ -4,8 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The turns that nodes have taken without a failure in between. A <em>turn</em> is a success
- * through another node than the previous success.
+ * The turns that nodes have taken. A <em>turn</em> is a success through another node than the
+ * previous success.
  */
 final class Turns {
   /** Nodes that serve together soon take this many turns. Successive leaders do not. */

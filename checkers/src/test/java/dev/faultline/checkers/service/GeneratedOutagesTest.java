@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -200,6 +202,46 @@ class GeneratedOutagesTest {
       }
 
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(hasBadKey ? 1 : 0);
+    }
+  }
+
+  /**
+   * Four keys are in use at a time, each for a few seconds and on one of five nodes, so some nodes
+   * have nothing to serve. The node n2 may refuse everything for twelve seconds.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aShardMayHaveNoKeyInUse(boolean hasOutage) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int[] owners = random.ints(100, 0, 5).toArray();
+      owners[4] = 2; // The key that the first clients use from second 9 to second 18
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 30_000; now += 4) {
+        int node = random.nextInt(5);
+        int group = random.nextInt(4);
+        int key = group + 4 * ((now + 2_000 * group) / 9_000);
+        String f = random.nextBoolean() ? "read" : "write";
+        Event call = invocation(now, 0, f, "k" + key, Json.NULL, "n" + node);
+        boolean isOut = hasOutage && node == 2 && now > 11_000 && now < 23_000;
+        Event end =
+            isOut || node != owners[key]
+                ? call.fail(new OperationError(isOut ? "http-500" : "http-421", "", true))
+                : call.ok(Json.NULL);
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+
+      // Nothing shows which node holds a key that none has served yet.
+      String keysOfN2 =
+          IntStream.range(0, owners.length)
+              .filter(key -> owners[key] == 2)
+              .mapToObj(key -> "of k" + key + " ")
+              .collect(Collectors.joining("|"));
+      assertThat(ServiceRule.judge(sorted(events)))
+          .as("seed %d", seed)
+          .hasSize(hasOutage ? 1 : 0)
+          .allSatisfy(
+              each -> assertThat(each.detail()).containsPattern("n2 with http-500|" + keysOfN2));
     }
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applies the rule for service to three nodes of a C store, with the requests that a run adds. */
+/** Applies the rule for service to a C store, with the requests that a run adds. */
 @Tag("nightly")
 @Tag("deterministic")
 class ServiceIT {
@@ -32,7 +32,8 @@ class ServiceIT {
 
   @Test
   void nodesMayRefuseTheKeysOfOtherShards() throws Exception {
-    assertThat(run("-DSHARDS=3", "--faults=none --duration=10s", 0)).contains("linearizable");
+    assertThat(run("-DSHARDS=5", "--nodes=5 --faults=none --duration=25s", 0))
+        .contains("linearizable");
   }
 
   /** The outage lasts from second 3 to second 15, and a pause is due at second 6. */
@@ -43,14 +44,14 @@ class ServiceIT {
         --plan={"version":1,"steps":[{"id":"f1","at":"6s","for":"6s","fault":"pause:one","nodes":["n1"]}]}\
         """;
 
-    assertThat(run("-DOUTAGE=12", plan + " --duration=25s --cas=0", 2)).contains("kept failing");
+    assertThat(run("-DOUTAGE=12", plan + " --nodes=3 --duration=25s --cas=0", 2))
+        .contains("kept failing");
   }
 
   private String run(String flags, String options, int status) throws Exception {
     execute(List.of(("cc -w -O1 -pthread -o kv kv.c " + flags).split(" ")), 0);
     List<String> command = new ArrayList<>(HarnessProcess.JVM);
-    String words =
-        "run --system=cluster.yaml --cluster=simulated --nodes=3 --seed=1 --rate=100 " + options;
+    String words = "run --system=cluster.yaml --cluster=simulated --seed=1 --rate=100 " + options;
     command.addAll(List.of(words.split(" ")));
     return execute(command, status);
   }
