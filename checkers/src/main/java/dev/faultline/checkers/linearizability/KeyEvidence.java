@@ -15,7 +15,6 @@ import dev.faultline.checkers.linearizability.operations.RegisterSpace;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -229,21 +228,36 @@ final class KeyEvidence {
         : Optional.empty();
   }
 
-  /** Counts the lost and wrong values of an invalid set, drained queue or register. */
-  Map<ObjectAnomaly, Long> countHarm(Limits limits) {
+  /** Adds each harm of an invalid set, drained queue or register to {@code report}. */
+  void addHarms(Report report, Operations operations, long rank, Limits limits) {
     try {
       if (keyHistory.invocations().length * BYTES_PER_OPERATION > limits.memoryBytes()) {
-        return Map.of();
+        return;
       }
-      List<TimedOperation> all = nonFailedOperations(limits);
-      if (keyHistory.model() instanceof SetOfValues) {
-        return SetOfValues.countHarm(all);
+      ofLoss(limits)
+          .ifPresent(loss ->
+              report.addHarm(
+                  ObjectAnomaly.LOST_WRITE,
+                  UnorderedQueue.countLost(nonFailedOperations(limits)),
+                  loss,
+                  rank));
+      Model<?> model = keyHistory.model();
+      boolean isRegister = operations.space() instanceof RegisterSpace;
+      List<KeyHarm> harms =
+          isRegister
+              ? KeyHarm.ofRegister(model, keyHistory.all(limits), formatter(operations))
+              : model instanceof SetOfValues
+                  ? KeyHarm.ofSet(keyHistory.all(limits), formatter(operations))
+                  : List.of();
+      for (KeyHarm harm : harms) {
+        report.addHarm(
+            harm.kind(),
+            harm.count(),
+            finding(harm.evidence(), harm.evidence().getLast(), harm.explanation(), isRegister),
+            rank);
       }
-      return isDrained()
-          ? Map.of(ObjectAnomaly.LOST_WRITE, UnorderedQueue.countLost(all))
-          : RegisterHarm.count(keyHistory.model(), all);
     } catch (BudgetExceededException | OutOfMemoryError _) {
-      return Map.of(); // The violation is proven without its size.
+      // The violation is proven without its size.
     }
   }
 

@@ -1,52 +1,159 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.linearizability.ModelViolation.Explanation;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Measures the harm to a register, since a key is invalid whether it loses one write or all. */
-final class RegisterHarm {
-  private RegisterHarm() {}
+/**
+ * One kind of harm to an invalid register or set. The search ends at a key's first violation, so it
+ * shows neither how much of the key is harmed, nor in which other ways.
+ *
+ * @param kind {@code LOST_WRITE} for all that is lost or stale
+ * @param count a lower bound for the harmed operations
+ * @param evidence ends with the first read that shows it
+ */
+record KeyHarm(
+    ObjectAnomaly kind, long count, List<TimedOperation> evidence, Explanation explanation) {
 
-  /**
-   * Counts the acknowledged writes that a later read missed, and the reads of values that no client
-   * wrote. Both are lower bounds.
-   *
-   * @param operations those that did not fail, in the order of their invocations
-   */
-  static Map<ObjectAnomaly, Long> count(Model<?> model, List<TimedOperation> operations) {
-    Map<Object, Integer> writtenUntil = new HashMap<>();
-    writtenUntil.put(model.initial(), -1);
-    for (TimedOperation each : operations) {
+  /** Finds the harms to a register, given {@code all} its operations in the order of invocation. */
+  static List<KeyHarm> ofRegister(
+      Model<?> model, List<TimedOperation> all, OperationFormatter formatter) {
+    Map<Object, Integer> writtenUntil = new HashMap<>(Map.of(model.initial(), -1));
+    Set<Json> refused = new HashSet<>();
+    for (TimedOperation each : all) {
       Json value = each.access(model).leaves();
-      if (value != null) {
+      if (value != null && each.isFailed()) {
+        refused.add(value);
+      } else if (value != null) {
         writtenUntil.merge(value, each.completion(), Math::max);
       }
     }
     // For each read, by when the oldest value was written that it or a later read returned.
     NavigableMap<Integer, Integer> oldestFrom = new TreeMap<>();
     int oldest = Integer.MAX_VALUE;
-    long garbage = 0;
-    long missed = 0;
-    for (TimedOperation each : operations.reversed()) {
+    List<TimedOperation> missed = new ArrayList<>();
+    Map<Boolean, List<TimedOperation>> unwritten = new TreeMap<>();
+    List<TimedOperation> acknowledged = all.stream().filter(KeyHarm::isAcknowledged).toList();
+    for (TimedOperation each : acknowledged.reversed()) {
       RegisterAccess access = each.access(model);
-      if (each.isIndeterminate()) {
-        continue;
-      }
       Map.Entry<Integer, Integer> later = oldestFrom.higherEntry(each.completion());
-      missed +=
-          access.leaves() != null && later != null && later.getValue() < each.invocation() ? 1 : 0;
+      if (access.leaves() != null && later != null && later.getValue() < each.invocation()) {
+        missed.add(each);
+      }
       Json value = access.needs();
-      if (value != null) {
-        garbage += writtenUntil.containsKey(value) ? 0 : 1;
+      if (value != null && writtenUntil.containsKey(value)) {
         oldest = Math.min(oldest, writtenUntil.getOrDefault(value, oldest));
         oldestFrom.put(each.invocation(), oldest);
+      } else if (value != null) {
+        unwritten.computeIfAbsent(refused.contains(value), _ -> new ArrayList<>()).add(each);
       }
     }
-    return Map.of(ObjectAnomaly.LOST_WRITE, missed, ObjectAnomaly.GARBAGE_READ, garbage);
+    List<KeyHarm> harms = new ArrayList<>();
+    if (!missed.isEmpty()) {
+      TimedOperation write = missed.getLast();
+      TimedOperation read =
+          acknowledged.stream()
+              .filter(write::precedes)
+              .filter(each ->
+                  writtenUntil.getOrDefault(each.access(model).needs(), Integer.MAX_VALUE)
+                      < write.invocation())
+              .findFirst()
+              .orElseThrow();
+      RegisterAnomalies.find(model, new ModelViolation(List.of(write, read), read, all, formatter))
+          .ifPresent(it ->
+              harms.add(
+                  new KeyHarm(ObjectAnomaly.LOST_WRITE, missed.size(), List.of(write, read), it)));
+    }
+    unwritten
+        .values()
+        .forEach(reads ->
+            RegisterAnomalies.find(
+                    model,
+                    new ModelViolation(List.of(reads.getLast()), reads.getLast(), all, formatter))
+                .ifPresent(it ->
+                    harms.add(new KeyHarm(it.kind(), reads.size(), List.of(reads.getLast()), it))));
+    return harms;
+  }
+
+  /** Like {@link #ofRegister}. The counts are those of the last read. */
+  static List<KeyHarm> ofSet(List<TimedOperation> all, OperationFormatter formatter) {
+    Set<Json> removed = argumentsOf(SetOfValues.REMOVE, all.stream().filter(it -> !it.isFailed()));
+    Set<Json> added = argumentsOf(SetOfValues.ADD, all.stream());
+    List<TimedOperation> kept =
+        acknowledged(SetOfValues.ADD, all).stream()
+            .filter(add -> !removed.contains(add.call().argument()))
+            .toList();
+    List<TimedOperation> reads = acknowledged(SetOfValues.READ, all);
+    return Stream.of(
+            ofReads(
+                reads,
+                ObjectAnomaly.LOST_WRITE,
+                read -> {
+                  Set<Json> found = new HashSet<>(elementsOf(read));
+                  return kept.stream()
+                      .filter(add -> add.precedes(read) && !found.contains(add.call().argument()));
+                },
+                (read, add) -> SetOrder.missedAddition(formatter, read, add)),
+            ofReads(
+                reads,
+                ObjectAnomaly.DUPLICATE_ELEMENT,
+                read -> SetOrder.repeated(elementsOf(read)),
+                (read, element) -> SetOrder.duplicate(formatter, read.invocation(), element)),
+            ofReads(
+                reads,
+                ObjectAnomaly.GARBAGE_READ,
+                read -> elementsOf(read).stream().filter(element -> !added.contains(element)),
+                (read, element) -> SetOrder.garbage(formatter, read.invocation(), element)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static <T> Optional<KeyHarm> ofReads(
+      List<TimedOperation> reads,
+      ObjectAnomaly kind,
+      Function<TimedOperation, Stream<T>> violations,
+      BiFunction<TimedOperation, T, Explanation> explainer) {
+    for (TimedOperation read : reads) {
+      Optional<T> first = violations.apply(read).findFirst();
+      if (first.isPresent()) {
+        long count = Math.max(1, violations.apply(reads.getLast()).count());
+        return Optional.of(
+            new KeyHarm(kind, count, List.of(read), explainer.apply(read, first.get())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<Json> elementsOf(TimedOperation read) {
+    return Members.elements(read.call().result());
+  }
+
+  private static Set<Json> argumentsOf(String f, Stream<TimedOperation> operations) {
+    return operations
+        .filter(each -> each.call().f().equals(f))
+        .map(each -> each.call().argument())
+        .collect(Collectors.toSet());
+  }
+
+  private static List<TimedOperation> acknowledged(String f, List<TimedOperation> all) {
+    return all.stream().filter(each -> isAcknowledged(each) && each.call().f().equals(f)).toList();
+  }
+
+  private static boolean isAcknowledged(TimedOperation operation) {
+    return !operation.isIndeterminate() && operation.call().answer() == Call.Answer.OK;
   }
 }

@@ -236,7 +236,7 @@ final class ParallelKeyCheck {
         report.addResult(key);
         if (loss.isPresent()) {
           report.lost(loss.get());
-          report.addHarm(evidence.countHarm(limits));
+          evidence.addHarms(report, operations, rank(invocations), limits);
           return;
         }
         report.addRedeliveries(evidence.redeliveries(limits));
@@ -262,7 +262,7 @@ final class ParallelKeyCheck {
                   (kept, states) -> report.addShrinkStats(rank, kept, states)),
               rank);
         }
-        report.addHarm(evidence.countHarm(limits));
+        evidence.addHarms(report, operations, rank, limits);
         report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,7 @@ final class Report {
   private long redeliveries;
   private int violatingKeyCount;
   private final Map<String, Long> harmByKind = new TreeMap<>();
+  private final Map<ObjectAnomaly, Map.Entry<Long, Finding>> exampleByHarm = new TreeMap<>();
   private int undecidedKeyCount;
   private @Nullable String firstUnknownReason;
   private long totalStatesExplored;
@@ -94,14 +97,16 @@ final class Report {
     }
   }
 
-  /** Adds the operations that an invalid key has harmed. */
-  synchronized void addHarm(Map<ObjectAnomaly, Long> counts) {
-    counts.forEach((kind, count) -> harmByKind.merge(kind.word(), count, Long::sum));
+  /** Adds a harm to {@code count} operations of the invalid key with this {@code rank}. */
+  synchronized void addHarm(ObjectAnomaly kind, long count, Finding example, long rank) {
+    harmByKind.merge(kind.word(), count, Long::sum);
+    exampleByHarm.merge(
+        kind, Map.entry(rank, example), BinaryOperator.minBy(Map.Entry.comparingByKey()));
   }
 
   /** Where operations are not counted, the explained keys are a sample of the invalid ones. */
   private Json violationCounts() {
-    List<Finding> sample = findings();
+    List<Finding> sample = firstViolations();
     Map<String, Long> counts = new TreeMap<>();
     sample.forEach(each -> counts.merge(each.kind(), (long) violatingKeyCount, Long::sum));
     counts.replaceAll((_, keys) -> Math.ceilDiv(keys, sample.size()));
@@ -132,11 +137,22 @@ final class Report {
     explanations.replace(rank, Optional.of(finding));
   }
 
-  /**
-   * Returns the findings, those with the fewest events first. Ties go to the finding whose last
-   * event is earliest.
-   */
+  /** Returns the first violations of some keys, and an example of each harm that those lack. */
   synchronized List<Finding> findings() {
+    List<Finding> all = new ArrayList<>(firstViolations());
+    exampleByHarm.forEach((harm, example) -> {
+      Set<ObjectAnomaly> kinds =
+          harm == ObjectAnomaly.LOST_WRITE ? ObjectAnomaly.LOSSES : Set.of(harm);
+      if (all.stream()
+          .noneMatch(each -> kinds.stream().anyMatch(kind -> kind.word().equals(each.kind())))) {
+        all.add(example.getValue());
+      }
+    });
+    return all;
+  }
+
+  /** Those with the fewest events are first. Ties go to the one whose last event is earliest. */
+  private List<Finding> firstViolations() {
     return Stream.concat(
             explanations.values().stream().flatMap(Optional::stream), lostMessageFindings.stream())
         .sorted(

@@ -3,13 +3,10 @@ package dev.faultline.checkers.linearizability;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.json.Members;
-import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -112,35 +109,6 @@ record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
               : "a read of a set must return an array, not " + JsonWriter.toString(call.result());
       default -> UnsupportedCallException.unknownFunctionMessage(name(), call);
     };
-  }
-
-  /** Counts the acknowledged elements that the last read lacks without a removal, and repeats. */
-  static Map<ObjectAnomaly, Long> countHarm(List<TimedOperation> operations) {
-    Set<Json> explained = new HashSet<>();
-    TimedOperation last = null;
-    for (TimedOperation each : operations) {
-      if (each.call().f().equals(REMOVE)) {
-        explained.add(each.call().argument());
-      } else if (each.call().f().equals(READ) && !each.isIndeterminate()) {
-        last = each;
-      }
-    }
-    if (last == null) {
-      return Map.of();
-    }
-    TimedOperation read = last;
-    List<Json> found = Members.elements(read.call().result());
-    explained.addAll(found);
-    long lost =
-        operations.stream()
-            .filter(each -> each.call().f().equals(ADD) && each.precedes(read))
-            .filter(add -> !explained.contains(add.call().argument()))
-            .count();
-    return Map.of(
-        ObjectAnomaly.LOST_WRITE,
-        lost,
-        ObjectAnomaly.DUPLICATE_ELEMENT,
-        found.size() - found.stream().distinct().count());
   }
 
   private static boolean matchesRead(Set<Json> state, Json result) {

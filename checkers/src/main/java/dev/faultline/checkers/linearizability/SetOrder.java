@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +193,10 @@ final class SetOrder {
       if (found.cardinality() < query.resultSize()) {
         throw new NoOrderException(
             Contradiction.of(operation)
-                .withExplainer(violation -> explainDuplicate(violation.formatter(), operation)));
+                .withExplainer(violation ->
+                    repeated(elements(operation))
+                        .findFirst()
+                        .map(it -> duplicate(violation.formatter(), queryInvocation, it))));
       }
       toAdd.stream().forEach(element -> ensureAdded(element, operation, completing));
       BitSet missed = (BitSet) presentElementIds.clone();
@@ -237,7 +241,7 @@ final class SetOrder {
             .limit(1)
             .toList();
     if (adds.isEmpty()) {
-      return Explanation.of(ObjectAnomaly.GARBAGE_READ, found + "but no client added it");
+      return Optional.of(garbage(formatter, operations.invocation(observer), value));
     }
     int added = adds.getFirst().invocation();
     return added < observerCompletion
@@ -251,19 +255,40 @@ final class SetOrder {
                 adds));
   }
 
-  private Optional<Explanation> explainDuplicate(OperationFormatter formatter, int read) {
+  static Stream<Json> repeated(List<Json> elements) {
     Set<Json> seen = new HashSet<>();
-    return elements(read).stream()
-        .filter(element -> !seen.add(element))
-        .findFirst()
-        .map(element -> "read element " + OperationFormatter.abbreviatedJson(element) + " twice")
-        .map(action ->
-            new Explanation(
-                ObjectAnomaly.DUPLICATE_ELEMENT,
-                formatter.describeAt(operations.invocation(read), action),
-                List.of(),
-                null,
-                ObjectAnomaly.NOT_LINEARIZABLE));
+    return elements.stream().filter(element -> !seen.add(element));
+  }
+
+  static Explanation duplicate(OperationFormatter formatter, int invocation, Json element) {
+    String action = "read element " + OperationFormatter.abbreviatedJson(element) + " twice";
+    return new Explanation(
+        ObjectAnomaly.DUPLICATE_ELEMENT,
+        formatter.describeAt(invocation, action),
+        List.of(),
+        null,
+        ObjectAnomaly.NOT_LINEARIZABLE);
+  }
+
+  static Explanation garbage(OperationFormatter formatter, int invocation, Json element) {
+    String action = "read element " + OperationFormatter.abbreviatedJson(element);
+    return new Explanation(
+        ObjectAnomaly.GARBAGE_READ,
+        formatter.describeAt(invocation, action) + ", but no client added it",
+        List.of());
+  }
+
+  static Explanation missedAddition(
+      OperationFormatter formatter, TimedOperation read, TimedOperation add) {
+    String sentence =
+        "%s, %s after its addition was acknowledged"
+            .formatted(
+                formatter.describeAt(
+                    read.invocation(),
+                    "did not see element "
+                        + OperationFormatter.abbreviatedJson(add.call().argument())),
+                formatter.timeBetween(add.completion(), read.invocation()));
+    return new Explanation(ObjectAnomaly.MISSING_ELEMENT, sentence, List.of(add));
   }
 
   /** Explains that {@code later} missed an element that {@code observer} had observed or added. */

@@ -2,6 +2,7 @@ package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.StoredLabels;
+import java.util.Set;
 
 /** The ways in which the operations on one object can violate linearizability. */
 public enum ObjectAnomaly implements Finding.Kind {
@@ -53,6 +54,18 @@ public enum ObjectAnomaly implements Finding.Kind {
   COUNT_TOO_LOW("Counter too low"),
   /** A counter returned more than can have been added. */
   COUNT_TOO_HIGH("Counter too high");
+
+  /** The kinds that show a lost or stale write. */
+  public static final Set<ObjectAnomaly> LOSSES =
+      Set.of(
+          STALE_READ,
+          LOST_WRITE,
+          LOST_UPDATE,
+          REVIVED_VALUE,
+          NONMONOTONIC_READ,
+          MISSING_ELEMENT,
+          NOT_EMPTY,
+          LOST_MESSAGE);
 
   private final String title;
 
