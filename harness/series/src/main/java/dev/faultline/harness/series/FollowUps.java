@@ -47,7 +47,7 @@ final class FollowUps {
   /** A failure that cannot be compared with earlier ones precedes the usual ones. */
   private static final double UNKNOWN_EXCESS = 1.25;
 
-  private static final int MAX_ALARMS = 3;
+  private static final int MAX_ALARMS = 2;
 
   /** A long hunt is better spent on new runs than on more failures with the same faults. */
   private static final int MAX_EXAMINED_OF_CLASS = 8;
@@ -61,6 +61,7 @@ final class FollowUps {
   private final long maxNanos;
   private final CompletableFuture<Boolean> namingStop;
   private final Set<Integer> examined = new HashSet<>();
+  private final Set<Signature> examinedFindings = new HashSet<>();
   private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
   private final Multiset<Signature> disputes = HashMultiset.create();
   private final Set<Signature> seen = new HashSet<>();
@@ -197,6 +198,11 @@ final class FollowUps {
         .findFirst();
   }
 
+  /** No finding gets failures without an experiment on one of them, however small the night is. */
+  private boolean isUrgent(Failure failure) {
+    return !examinedFindings.containsAll(suspectsOf(failure)) || disputed(failure).isPresent();
+  }
+
   /** The most suspicious failure comes first, but each mixture of faults has its turn. */
   private void examine(long maxRuns, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
@@ -216,7 +222,7 @@ final class FollowUps {
             suspicions.getOrDefault(i, 0.0) / (1 + examinedClasses.count(classOf(failures.get(i))));
     while (!suspicions.isEmpty() && !stop.isDone()) {
       List<Integer> urgent =
-          suspicions.keySet().stream().filter(i -> disputed(failures.get(i)).isPresent()).toList();
+          suspicions.keySet().stream().filter(i -> isUrgent(failures.get(i))).toList();
       int next =
           Collections.max(
               urgent.isEmpty() ? suspicions.keySet() : urgent,
@@ -226,10 +232,9 @@ final class FollowUps {
       boolean isAlarming =
           !urgent.isEmpty()
               || (priority.applyAsDouble(next) >= ALARMING_EXCESS
-                  && examined.size() < MAX_ALARMS + disputes.size());
+                  && examined.size() < MAX_ALARMS + disputes.size() + examinedFindings.size());
       startNanos = System.nanoTime();
-      if (!hasTime()
-          || !(isAlarming || examined.isEmpty() || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns)) {
+      if (!hasTime() || !(isAlarming || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns)) {
         return;
       }
       suspicions.remove(next);
@@ -240,6 +245,7 @@ final class FollowUps {
         continue;
       }
       examined.add(next);
+      examinedFindings.addAll(suspectsOf(failures.get(next)));
       examinedClasses.add(classOf(failures.get(next)));
       examine(failures.get(next), stop);
       elapsedNanos += System.nanoTime() - startNanos;

@@ -128,6 +128,8 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
       // A configuration that was removed fails no night.
       if (rates.isRefuted() && isTested && result.failure().isPresent()) {
         addFailures(result.failure().get(), kept, stop);
+        // The report shows this only if the finding has not occurred.
+        soFar = new FixEvidence.Retests(soFar.progress(), false, "a retest had another finding");
       }
     } catch (UserError | EnvironmentException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -151,13 +153,16 @@ record Retests(Series series, Replays replays, LongSupplier remainingRuns) {
     }
   }
 
-  /** Returns whether every harm in {@code results} is that of another known finding. */
+  /** Returns whether every harm in {@code results} is that of another finding so far. */
   private boolean isOfOthers(List<CheckResult> results, Signature finding) {
     List<Identity> symptoms =
         FindingKinds.allIn(results).stream().map(kind -> new Identity("", "", kind)).toList();
     return Harm.group(symptoms).keySet().stream()
         .allMatch(harm ->
             !harm.equals(finding.harm())
-                && series.earlier().unfixed().anyMatch(it -> it.signature().harm().equals(harm)));
+                && Stream.concat(
+                        series.earlier().unfixed().map(Ledger.Entry::signature),
+                        series.observed.failures().stream().map(Failure::signature))
+                    .anyMatch(it -> it.harm().equals(harm)));
   }
 }
