@@ -239,7 +239,7 @@ final class KeyEvidence {
               report.addHarm(
                   ObjectAnomaly.LOST_WRITE,
                   UnorderedQueue.countLost(nonFailedOperations(limits)),
-                  loss,
+                  () -> Optional.of(loss),
                   rank));
       Model<?> model = keyHistory.model();
       boolean isRegister = operations.space() instanceof RegisterSpace;
@@ -253,7 +253,10 @@ final class KeyEvidence {
         report.addHarm(
             harm.kind(),
             harm.count(),
-            finding(harm.evidence(), harm.evidence().getLast(), harm.explanation(), isRegister),
+            () ->
+                harm.explanation()
+                    .get()
+                    .map(it -> finding(harm.evidence(), harm.evidence().getLast(), it, isRegister)),
             rank);
       }
     } catch (BudgetExceededException | OutOfMemoryError _) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,9 +26,13 @@ import java.util.stream.Stream;
  * @param kind {@code LOST_WRITE} for all that is lost or stale
  * @param count a lower bound for the harmed operations
  * @param evidence ends with the first read that shows it
+ * @param explanation may scan the whole history, so it is computed only on demand
  */
 record KeyHarm(
-    ObjectAnomaly kind, long count, List<TimedOperation> evidence, Explanation explanation) {
+    ObjectAnomaly kind,
+    long count,
+    List<TimedOperation> evidence,
+    Supplier<Optional<Explanation>> explanation) {
 
   /** Finds the harms to a register, given {@code all} its operations in the order of invocation. */
   static List<KeyHarm> ofRegister(
@@ -46,7 +51,7 @@ record KeyHarm(
     NavigableMap<Integer, Integer> oldestFrom = new TreeMap<>();
     int oldest = Integer.MAX_VALUE;
     List<TimedOperation> missed = new ArrayList<>();
-    Map<Boolean, List<TimedOperation>> unwritten = new TreeMap<>();
+    Map<ObjectAnomaly, List<TimedOperation>> unwritten = new TreeMap<>();
     List<TimedOperation> acknowledged = all.stream().filter(KeyHarm::isAcknowledged).toList();
     for (TimedOperation each : acknowledged.reversed()) {
       RegisterAccess access = each.access(model);
@@ -59,7 +64,11 @@ record KeyHarm(
         oldest = Math.min(oldest, writtenUntil.getOrDefault(value, oldest));
         oldestFrom.put(each.invocation(), oldest);
       } else if (value != null) {
-        unwritten.computeIfAbsent(refused.contains(value), _ -> new ArrayList<>()).add(each);
+        unwritten
+            .computeIfAbsent(
+                refused.contains(value) ? ObjectAnomaly.ABORTED_READ : ObjectAnomaly.GARBAGE_READ,
+                _ -> new ArrayList<>())
+            .add(each);
       }
     }
     List<KeyHarm> harms = new ArrayList<>();
@@ -73,20 +82,27 @@ record KeyHarm(
                       < write.invocation())
               .findFirst()
               .orElseThrow();
-      RegisterAnomalies.find(model, new ModelViolation(List.of(write, read), read, all, formatter))
-          .ifPresent(it ->
-              harms.add(
-                  new KeyHarm(ObjectAnomaly.LOST_WRITE, missed.size(), List.of(write, read), it)));
+      harms.add(
+          harm(
+              ObjectAnomaly.LOST_WRITE,
+              missed.size(),
+              model,
+              new ModelViolation(List.of(write, read), read, all, formatter)));
     }
-    unwritten
-        .values()
-        .forEach(reads ->
-            RegisterAnomalies.find(
-                    model,
-                    new ModelViolation(List.of(reads.getLast()), reads.getLast(), all, formatter))
-                .ifPresent(it ->
-                    harms.add(new KeyHarm(it.kind(), reads.size(), List.of(reads.getLast()), it))));
+    unwritten.forEach((kind, reads) ->
+        harms.add(
+            harm(
+                kind,
+                reads.size(),
+                model,
+                new ModelViolation(List.of(reads.getLast()), reads.getLast(), all, formatter))));
     return harms;
+  }
+
+  private static KeyHarm harm(
+      ObjectAnomaly kind, long count, Model<?> model, ModelViolation first) {
+    return new KeyHarm(
+        kind, count, first.counterexample(), () -> RegisterAnomalies.find(model, first));
   }
 
   /** Like {@link #ofRegister}. The counts are those of the last read. */
@@ -132,7 +148,8 @@ record KeyHarm(
       if (first.isPresent()) {
         long count = Math.max(1, violations.apply(reads.getLast()).count());
         return Optional.of(
-            new KeyHarm(kind, count, List.of(read), explainer.apply(read, first.get())));
+            new KeyHarm(
+                kind, count, List.of(read), () -> first.map(it -> explainer.apply(read, it))));
       }
     }
     return Optional.empty();

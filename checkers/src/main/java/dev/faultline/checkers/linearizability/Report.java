@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,8 @@ final class Report {
   private long redeliveries;
   private int violatingKeyCount;
   private final Map<String, Long> harmByKind = new TreeMap<>();
-  private final Map<ObjectAnomaly, Map.Entry<Long, Finding>> exampleByHarm = new TreeMap<>();
+  private final Map<ObjectAnomaly, Map.Entry<Long, Supplier<Optional<Finding>>>> exampleByHarm =
+      new TreeMap<>();
   private int undecidedKeyCount;
   private @Nullable String firstUnknownReason;
   private long totalStatesExplored;
@@ -98,7 +100,8 @@ final class Report {
   }
 
   /** Adds a harm to {@code count} operations of the invalid key with this {@code rank}. */
-  synchronized void addHarm(ObjectAnomaly kind, long count, Finding example, long rank) {
+  synchronized void addHarm(
+      ObjectAnomaly kind, long count, Supplier<Optional<Finding>> example, long rank) {
     harmByKind.merge(kind.word(), count, Long::sum);
     exampleByHarm.merge(
         kind, Map.entry(rank, example), BinaryOperator.minBy(Map.Entry.comparingByKey()));
@@ -145,7 +148,7 @@ final class Report {
           harm == ObjectAnomaly.LOST_WRITE ? ObjectAnomaly.LOSSES : Set.of(harm);
       if (all.stream()
           .noneMatch(each -> kinds.stream().anyMatch(kind -> kind.word().equals(each.kind())))) {
-        all.add(example.getValue());
+        example.getValue().get().ifPresent(all::add);
       }
     });
     return all;
@@ -222,7 +225,8 @@ final class Report {
               : String.format(Locale.ROOT, "; %d keys have violations", violatingKeyCount);
       String unsupportedNote =
           unsupportedCall == null ? "" : "; also, " + unsupportedCall.getMessage();
-      return result(Verdict.invalid(), findings().getFirst().claim() + others + unsupportedNote);
+      return result(
+          Verdict.invalid(), firstViolations().getFirst().claim() + others + unsupportedNote);
     }
     if (unsupportedCall != null) {
       String problem = String.valueOf(unsupportedCall.getMessage());
