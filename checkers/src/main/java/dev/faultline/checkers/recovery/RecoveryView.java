@@ -263,7 +263,7 @@ public final class RecoveryView {
           round.replies().stream().filter(each -> failed.contains(each.node())).toList();
       if (!replies.isEmpty()) {
         String description =
-            "no %s succeeded through %s (%s)"
+            "the last probe could not %s through %s (%s)"
                 .formatted(
                     round.operation().name(),
                     String.join(", ", failed),

@@ -101,7 +101,10 @@ public final class ServiceRule {
                     .thenComparingLong(gap -> gap.startNanos))
             .toList();
     return lasting.stream()
-        .filter(gap -> gap.retries >= MIN_RETRIES || isSignificant(gap, lasting))
+        // The gap of a kind stays open despite successes, so its retries prove nothing alone.
+        .filter(gap ->
+            (gap.retries >= MIN_RETRIES && gap.subject.scope != Scope.KIND)
+                || isSignificant(gap, lasting))
         .findFirst()
         .map(gap ->
             report(

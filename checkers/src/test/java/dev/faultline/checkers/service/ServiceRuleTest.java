@@ -3,6 +3,7 @@ package dev.faultline.checkers.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.HistoryBuilder;
@@ -153,6 +154,36 @@ class ServiceRuleTest {
         .singleElement()
         .satisfies(found -> assertThat(found.name()).isEqualTo("write succeeds without faults"))
         .satisfies(found -> assertThat(found.detail()).contains(report));
+  }
+
+  /** The first successes make the node seem reliable. Retries then fail as often as the others. */
+  @ParameterizedTest
+  @CsvSource({"2, false", "10, true"})
+  void aKindIsReportedOnlyIfMostOfItsRetriesFail(int oneSuccessIn, boolean isReported) {
+    HistoryBuilder history = new HistoryBuilder();
+    OperationError error = new OperationError("http-429", "", true);
+    for (int i = 0; i < 100; i++) {
+      if (i == 20) {
+        history.append(
+            nemesis(i * TICK, "phase", new Json.Obj(Map.of("phase", Json.of(Phase.RECOVERED)))));
+      }
+      Event call =
+          new Event(i * TICK, 0, EventType.INVOKE, "write", "k1", Json.of(i), "n1", null, null);
+      history.append(call);
+      history.append(i < 20 || i % oneSuccessIn == 0 ? call.ok(Json.of(i)) : call.fail(error));
+    }
+    long end = 50 * SECOND;
+    for (int i = 1; i < 200; i++) {
+      long now = 30 * SECOND + i * SECOND / 10;
+      Attempt retry =
+          Attempt.retry(
+              "write", "k1", Json.of(7), "n1", now - 1, i % oneSuccessIn == 0 ? null : error, now);
+      history.append(nemesis(end, ServiceEvents.RETRY, ServiceEvents.retry(retry, end)));
+    }
+    FollowUp followUp = new FollowUp(30 * SECOND, 20 * SECOND, 1, 8, List.of());
+    history.append(nemesis(end, ServiceEvents.FOLLOW_UP, followUp.endingAt(end)));
+
+    assertThat(ServiceRule.judge(history.build())).hasSize(isReported ? 1 : 0);
   }
 
   private static HistoryBuilder historyOf(Story story, long seed) {

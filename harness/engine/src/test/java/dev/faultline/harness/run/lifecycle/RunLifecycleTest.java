@@ -279,18 +279,18 @@ class RunLifecycleTest {
    */
   @ParameterizedTest
   @CsvSource({
-    "WWW, W-W, no write succeeded through n2 (no answer in time)",
-    "WWW, WRW, no write succeeded through n2 (it only follows)",
+    "WWW, W-W, the last probe could not write through n2 (no answer in time)",
+    "WWW, WRW, the last probe could not write through n2 (it only follows)",
     "WRR, RWR,",
-    "WRR, RW-, no read succeeded through n3 (no answer in time)",
-    "WRR, RRR, no write succeeded through n1 (it only follows)",
+    "WRR, RW-, the last probe could not read through n3 (no answer in time)",
+    "WRR, RRR, the last probe could not write through n1 (it only follows)",
     "WEE, WEE,",
     "WEE, EEW,",
-    "WEE, EEE, no write succeeded through n1 (it only follows)",
-    "WEE, -WE, no read succeeded through n1 (no answer in time)",
-    "WEE, WE-, no read succeeded through n3 (no answer in time)",
+    "WEE, EEE, the last probe could not write through n1 (it only follows)",
+    "WEE, -WE, the last probe could not read through n1 (no answer in time)",
+    "WEE, WE-, the last probe could not read through n3 (no answer in time)",
     "-WW, -WW,",
-    "-WW, -WE, no write succeeded through n3 (it only follows)",
+    "-WW, -WE, the last probe could not write through n3 (it only follows)",
     "W--, -W-,"
   })
   void withoutStatusAsManyNodesMustServeAsBeforeTheFaults(
