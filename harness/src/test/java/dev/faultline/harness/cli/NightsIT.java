@@ -29,7 +29,7 @@ class NightsIT {
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),
         "the simulator requires Linux on x86-64");
-    for (String name : List.of("kv.c", "kv.yaml", "nightly.yaml", "pause.yaml")) {
+    for (String name : List.of("kv.c", "kv.yaml", "nightly.yaml", "pause.yaml", "full.yaml")) {
       Files.copy(Path.of("src/test/resources/nights", name), directory.resolve(name));
     }
   }
@@ -37,6 +37,9 @@ class NightsIT {
   @Test
   void anAcceptedBugHidesNeitherAnotherNorAWorseOne() throws Exception {
     assertThat(night("-DSKIPKEY=3", 1, 1)).contains("new F-b1d2d202 Lost or stale data after kill");
+    assertThat(offeredRun().resolve("scenario.yaml"))
+        .content()
+        .containsPattern("without:.*power-loss");
     Files.writeString(directory.resolve("accepted.yaml"), "F-b1d2d202: known");
 
     assertThat(night("-DSKIPKEY=3 -DNOSYNC", 2, 1))
@@ -84,6 +87,24 @@ class NightsIT {
         .contains("F-04365b0f: # Lost or stale data report");
     assertThat(faultline(1, "campaign pause.yaml --seed=1"))
         .contains("F-04365b0f: # Lost or stale data report");
+  }
+
+  /** The store exits when its disk is full, so that fault restarts it too. */
+  @Test
+  void aFaultThatOnlyCausesARestartIsNoNeed() throws Exception {
+    compile("-DWIPE");
+
+    assertThat(faultline(1, "campaign full.yaml --seed=1"))
+        .contains("1 new finding", "F-b1d2d202 Lost or stale data after kill");
+  }
+
+  /** The store loses what it has acknowledged on a full disk, and exits a little later. */
+  @Test
+  void theRestartAfterADiskErrorIsNoNeed() throws Exception {
+    compile("-DFULL=3");
+
+    assertThat(faultline(1, "campaign full.yaml --seed=1"))
+        .contains("1 new finding", "F-28e4e8e0 Lost or stale data after io-error");
   }
 
   @Test
@@ -149,6 +170,12 @@ class NightsIT {
   private String night(String flags, int seed, int status) throws Exception {
     compile(flags);
     return faultline(status, "campaign nightly.yaml --seed=" + seed);
+  }
+
+  private Path offeredRun() throws IOException {
+    return directory.resolve(
+        Files.readString(directory.resolve("output"))
+            .replaceFirst("(?s).* explain (\\S+).*", "$1"));
   }
 
   private void compile(String flags) throws Exception {

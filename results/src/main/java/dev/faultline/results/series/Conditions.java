@@ -30,6 +30,11 @@ public record Conditions(@JsonValue List<String> names) {
   public static final Conditions NONE = new Conditions(List.of());
   public static final String KILL = "kill";
   public static final String POWER_LOSS = "power-loss";
+  public static final String IO_ERROR = "io-error";
+
+  /** The kinds that damage a node's data, and after which it may restart. */
+  public static final List<String> DAMAGING = List.of(POWER_LOSS, "corrupt", IO_ERROR);
+
   private static final List<String> RESTARTING = List.of(POWER_LOSS, "corrupt", "upgrade");
 
   private static final List<String> TIMING = List.of(KILL, "pause", "network", "stall");
@@ -57,7 +62,7 @@ public record Conditions(@JsonValue List<String> names) {
               switch (variant) {
                 case "lost-writes", "power-loss" -> POWER_LOSS;
                 case "crash" -> KILL;
-                case "full", "error" -> "io-error";
+                case "full", "error" -> IO_ERROR;
                 case "slow", "stall", "stall-leader" -> "stall";
                 default -> "";
               };

@@ -60,6 +60,11 @@ public record Reproducer(
     return new Reproducer(configuration, options, kinds, number, powerFailures);
   }
 
+  /** Returns this variation without these further kinds of fault. */
+  public Reproducer without(Conditions kinds) {
+    return varied(leftOut.plus(kinds), variation);
+  }
+
   /** Records the power failures of the original run, which its variations keep. */
   Reproducer after(List<PowerFailure> failures) {
     boolean isOriginal = variation == 0 && leftOut.equals(Conditions.NONE);

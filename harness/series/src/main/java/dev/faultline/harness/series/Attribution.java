@@ -15,6 +15,7 @@ import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Signature;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,17 +97,23 @@ final class Attribution {
     boolean isProven = isProven(smallest, failures, pairs);
     record(
         pairs >= 0 || isProven
-            ? withoutLaterFaults(smallest).shownBy(isProven ? Basis.PROVEN : Basis.REPLAYED)
+            ? withoutOtherFaults(smallest).shownBy(isProven ? Basis.PROVEN : Basis.REPLAYED)
             : smallest);
   }
 
-  /** Faults that followed the violation could cause another one when a fix is tested. */
-  private Failure withoutLaterFaults(Failure shown) throws IOException, EnvironmentException {
+  /**
+   * Faults that followed the violation, or that the simulator would add to a variation, could cause
+   * another one when the run is minimized or a fix is tested.
+   */
+  private Failure withoutOtherFaults(Failure shown) throws IOException, EnvironmentException {
     Reproducer run = shown.reproducer();
-    return shown.kinds().includes(plannedKinds.minus(run.leftOut()))
-            || run.leftOut().equals(Configurations.ALL_FAULTS)
+    Conditions others =
+        plannedKinds.plus(replays.configurations().unplannedKindsOf(run)).minus(shown.kinds());
+    return run.leftOut().includes(others) || run.leftOut().equals(Configurations.ALL_FAULTS)
         ? shown
-        : withOnly(shown.kinds(), run.variation()).orElse(shown);
+        : withOnly(shown.kinds(), reproducer(shown.kinds(), run.variation()).without(others))
+            .filter(each -> each.kinds().equals(shown.kinds()))
+            .orElse(shown);
   }
 
   /** Without any one of its faults, the replay and all {@code pairs} have passed. */
@@ -226,7 +233,9 @@ final class Attribution {
       example = withOnly(needs, variation).filter(each -> each.kinds().equals(needs));
     }
     boolean isSimulated = replays.configurations().simulates(failure.reproducer());
-    record(example.orElse(failure).shownBy(isSimulated ? Basis.PROVEN : Basis.COMPARED));
+    record(
+        (isSimulated ? withoutOtherFaults(example.orElse(failure)) : example.orElse(failure))
+            .shownBy(isSimulated ? Basis.PROVEN : Basis.COMPARED));
   }
 
   /** Returns the experiments on a replay with only these {@code needs}, if that has the harm. */
@@ -332,13 +341,29 @@ final class Attribution {
   /** Returns the failure of a variation with the {@code kept} faults, unless others preceded it. */
   private Optional<Failure> withOnly(Conditions kept, int variation)
       throws IOException, EnvironmentException {
-    return sameHarm(execute(reproducer(kept, variation)))
+    return withOnly(kept, reproducer(kept, variation));
+  }
+
+  /** If kills were left out, a restart comes from a disk error, and is no need of its own. */
+  private Optional<Failure> withOnly(Conditions kept, Reproducer run)
+      throws IOException, EnvironmentException {
+    Conditions implied =
+        kept.names().contains(Conditions.IO_ERROR)
+            ? Conditions.of(Conditions.KILL).minus(kept)
+            : Conditions.NONE;
+    return sameHarm(execute(run))
+        .map(each ->
+            each.attributedTo(each.signature().with(each.signature().needs().minus(implied))))
         .filter(each -> kept.includes(each.kinds()));
   }
 
   private Reproducer reproducer(Conditions kept, int variation) {
     Reproducer run = failure.reproducer();
-    return run.varied(plannedKinds.plus(failure.kinds()).minus(kept), variation);
+    Conditions leftOut = plannedKinds.plus(failure.kinds()).minus(kept);
+    // Damage becomes a kill, unless kills are left out too.
+    boolean hasDamage = !Collections.disjoint(leftOut.names(), Conditions.DAMAGING);
+    return run.varied(
+        hasDamage ? leftOut.plus(Conditions.of(Conditions.KILL).minus(kept)) : leftOut, variation);
   }
 
   /** An unspecific symptom, such as a refused compare-and-set, shows any harm that can cause it. */

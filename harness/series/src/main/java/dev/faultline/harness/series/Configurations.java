@@ -45,6 +45,13 @@ public record Configurations(Map<String, GivenOptions> byKey) {
   /** As the faults to leave out, this stands for the whole plan and all simulator faults. */
   static final Conditions ALL_FAULTS = Conditions.of("all");
 
+  private static final List<SimulatorFault> RESTARTING_FAULTS =
+      List.of(
+          SimulatorFault.POWER_LOSS,
+          SimulatorFault.CRASH_AFTER_WRITE,
+          SimulatorFault.TARGETED_FAULTS,
+          SimulatorFault.DISK_ERRORS);
+
   private static final Duration RESTART_TIME = Duration.ofMillis(100);
 
   /** Describes a run that adds {@code generated} to the options {@code common} of a hunt. */
@@ -115,6 +122,14 @@ public record Configurations(Map<String, GivenOptions> byKey) {
         .reduce(run.leftOut().minus(ALL_FAULTS), Conditions::plus);
   }
 
+  /** Returns the kinds of fault that the simulator may add to the plan of {@code run}. */
+  Conditions unplannedKindsOf(Reproducer run) {
+    return simulates(run)
+            && !original(run).scenario().simulatorFaults().disabled().containsAll(RESTARTING_FAULTS)
+        ? Conditions.of(Conditions.POWER_LOSS, Conditions.KILL)
+        : Conditions.NONE;
+  }
+
   private Candidate original(Reproducer run) {
     GivenOptions common = optionsOf(run);
     Map<ScenarioKey<?>, String> added = new LinkedHashMap<>();
@@ -167,16 +182,16 @@ public record Configurations(Map<String, GivenOptions> byKey) {
       return run.withoutSteps(stepsOf(kinds, run.plan()));
     }
     List<FaultStep> steps = new ArrayList<>(run.plan().steps());
+    List<String> nodes = run.scenario().cluster().nodeNames();
     if (kinds.contains(Conditions.POWER_LOSS)) {
-      List<String> nodes = run.scenario().cluster().nodeNames();
       for (PowerFailure each : description.powerFailures()) {
         Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, each.timeNanos() / 1_000_000)));
         killOf(each.nodes(), nodes)
             .ifPresent(kill ->
                 steps.add(new FaultStep("restart-" + steps.size(), time, RESTART_TIME, kill)));
       }
-      steps.replaceAll(step -> withKillForPowerLoss(step, nodes));
     }
+    steps.replaceAll(step -> withKillFor(kinds, step, nodes));
     FaultPlan weakened = new FaultPlan(steps);
     Candidate smaller =
         run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
@@ -184,12 +199,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     if (!kinds.contains(Conditions.KILL) && !kinds.contains(Conditions.POWER_LOSS)) {
       return smaller;
     }
-    Set<SimulatorFault> disabled =
-        EnumSet.of(
-            SimulatorFault.POWER_LOSS,
-            SimulatorFault.CRASH_AFTER_WRITE,
-            SimulatorFault.TARGETED_FAULTS,
-            SimulatorFault.DISK_ERRORS);
+    Set<SimulatorFault> disabled = EnumSet.copyOf(RESTARTING_FAULTS);
     disabled.addAll(run.scenario().simulatorFaults().disabled());
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
   }
@@ -212,18 +222,23 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     return Conditions.ofFault(fault.kind().label(), fault.variant().label()).names();
   }
 
-  /** Keeps the restart of a step that cuts the power, because that alone may cause the failure. */
-  private static FaultStep withKillForPowerLoss(FaultStep step, List<String> nodes) {
+  /** Keeps the restart of a step whose damage is {@code leftOut}, since that alone may suffice. */
+  private static FaultStep withKillFor(List<String> leftOut, FaultStep step, List<String> nodes) {
     Fault fault = step.fault();
     Failpoint point = fault.failpoint();
-    boolean cutsPower = kindsOf(fault).contains(Conditions.POWER_LOSS);
+    boolean isReplaced =
+        kindsOf(fault).stream()
+            .anyMatch(it -> Conditions.DAMAGING.contains(it) && leftOut.contains(it));
+    if (!isReplaced && !leftOut.contains(Conditions.POWER_LOSS)) {
+      return step;
+    }
     Fault kill;
     if (point != null) {
       kill =
           Fault.of(
               new Failpoint(
-                  cutsPower ? Failpoint.Action.CRASH : point.action(),
-                  cutsPower && point.timing() == Failpoint.Timing.DURING
+                  isReplaced ? Failpoint.Action.CRASH : point.action(),
+                  isReplaced && point.timing() == Failpoint.Timing.DURING
                       ? Failpoint.Timing.BEFORE
                       : point.timing(),
                   point.site(),
@@ -238,7 +253,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
                               check.inRecovery(),
                               check.withBareMajority()))),
               fault.nodes());
-    } else if (cutsPower) {
+    } else if (isReplaced) {
       kill = killOf(fault.nodes(), nodes).orElse(fault);
     } else {
       return step;

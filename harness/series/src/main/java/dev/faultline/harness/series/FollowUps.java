@@ -314,7 +314,8 @@ final class FollowUps {
 
   /**
    * Returns what moves {@code failure} to the build with which {@code finding} is compared. Its
-   * runs also have the findings that need fewer faults, so that is the latest of their kept builds.
+   * runs also have the findings that need fewer faults, so that is the latest of their kept builds,
+   * provided that it had this finding.
    */
   private Optional<UnaryOperator<Candidate>> oldBuild(Signature finding, Failure failure) {
     List<String> builds = series.earlier().nights().stream().map(Night::build).toList();
@@ -327,6 +328,14 @@ final class FollowUps {
         .flatMap(Optional::stream)
         .max(Comparator.comparingInt(each -> builds.lastIndexOf(String.valueOf(each.keptBuild()))))
         .filter(_ -> entries.stream().allMatch(Optional::isPresent))
+        .filter(each ->
+            each.signature().equals(finding)
+                || entries
+                    .getFirst()
+                    .orElseThrow()
+                    .fix()
+                    .badBuilds()
+                    .contains(String.valueOf(each.keptBuild())))
         .filter(each -> !series.night.build().equals(each.keptBuild()))
         .filter(_ -> !finding.harm().namesCause()) // An error occurs once in a run.
         .flatMap(series::kept)

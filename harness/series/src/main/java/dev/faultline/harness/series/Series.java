@@ -172,7 +172,14 @@ final class Series {
             .flatMap(state::placeFor)
             .filter(it -> !KeptFinding.isIn(it));
     boolean isOffered = isEnd && finding.status().isOpen();
-    Failure example = finding.example(directory).orElse(null);
+    // A planned run may be stored already, but the one that named the finding has no other faults.
+    Failure example =
+        finding.failures().stream()
+            .limit(1)
+            .filter(each -> each.basis() != null && replays != null)
+            .findFirst()
+            .or(() -> finding.example(directory))
+            .orElse(null);
     if (example == null || (copy.isEmpty() && !isOffered)) {
       return;
     }

@@ -48,6 +48,11 @@ public final class FaultReporter implements FaultLog {
 
   private final Map<String, Long> appliedNanosById = new HashMap<>();
   private final Map<String, String> occasionsById = new HashMap<>();
+
+  /** The active faults at which a node may exit, and the ids of those at which one has. */
+  private final Map<String, FaultRecord> diskErrorsById = new HashMap<>();
+
+  private final Set<String> restartingStepIds = new HashSet<>();
   private final Set<String> maintenanceStepIds = new HashSet<>();
 
   public FaultReporter(
@@ -80,6 +85,9 @@ public final class FaultReporter implements FaultLog {
 
   @Override
   public void restarting(String node) {
+    diskErrorsById.values().stream()
+        .filter(fault -> fault.targets().contains(node))
+        .forEach(fault -> restartingStepIds.add(fault.id()));
     log.append(new Restarting(node));
   }
 
@@ -92,6 +100,9 @@ public final class FaultReporter implements FaultLog {
   public void started(FaultRecord fault) {
     if (fault.effect() == Effect.PENDING) {
       ledger.accept("fault " + fault);
+    }
+    if (fault.effect() == Effect.PENDING && fault.fault().action().disk().returnsErrors()) {
+      diskErrorsById.put(fault.id(), fault);
     }
     haltedNodeCheck.onFaultStarted(fault);
 
@@ -135,6 +146,8 @@ public final class FaultReporter implements FaultLog {
     FaultRecord fault = haltedNodeCheck.stopped(probed, log.scheduler().nowNanos());
 
     Json.Obj value = toEventValue(fault);
+    diskErrorsById.remove(fault.id());
+    restartingStepIds.remove(fault.id());
     if (!fault.equals(probed)) {
       value = value.with(FaultWindows.KEPT_ANSWERING, Json.of(true));
     }
@@ -239,7 +252,7 @@ public final class FaultReporter implements FaultLog {
         fault.variant().label(),
         peers(record),
         isEffectiveCallFault(record) ? record.detail() : fault.action().description(),
-        fault.action().restartsTargets(),
+        fault.action().restartsTargets() || restartingStepIds.contains(record.id()),
         fault.action().killsTargets() && !awaitsCall,
         fault.kind() instanceof CustomFault,
         failpoint == null ? "" : failpoint.timing().label(),
