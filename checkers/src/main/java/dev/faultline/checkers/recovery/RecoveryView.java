@@ -10,6 +10,7 @@ import dev.faultline.checkers.service.ClientErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,12 @@ public final class RecoveryView {
 
   /** The nodes on which the probe succeeded when the run began. */
   private final Set<String> probeWorksOn = new HashSet<>();
+
+  /** The error code with which each of the others refused it then. */
+  private final Map<String, String> probeRefusals = new HashMap<>();
+
+  /** The nodes that accept writes, but give that error too. The probe is of another shard. */
+  private final Set<String> otherShards = new HashSet<>();
 
   /** When each node first gave each level of service to the workload's clients after healing. */
   private final Map<Service, Long> servedNanos = new LinkedHashMap<>();
@@ -86,6 +93,9 @@ public final class RecoveryView {
   void add(long nowNanos, long invokedNanos, Declared operation, Reply reply) {
     if (healedNanos == Long.MAX_VALUE) {
       baseline.observe(nowNanos, invokedNanos, operation, reply);
+      if (isUsualRefusal(reply) && baseline.servedAt(reply.node(), ServiceLevel.WRITES)) {
+        otherShards.add(reply.node());
+      }
     } else if (invokedNanos >= healedNanos) {
       servedNanos.putIfAbsent(new Service(reply.node(), reply.levelShown(operation)), nowNanos);
       driverErrors.observe(nowNanos, reply, operation.isReadOnly());
@@ -96,6 +106,11 @@ public final class RecoveryView {
         }
       }
     }
+  }
+
+  private boolean isUsualRefusal(Reply reply) {
+    return !probeWorksOn.contains(reply.node())
+        && reply.code().equals(probeRefusals.get(reply.node()));
   }
 
   void add(long now, Fact fact) {
@@ -109,6 +124,10 @@ public final class RecoveryView {
         observe(now, probes);
         List<String> serving = nodesOf(probes, Reply::isOk);
         probeWorksOn.addAll(serving);
+        probes.replies().stream()
+            .filter(
+                each -> !each.isOk() && each.levelShown(probes.operation()) != ServiceLevel.NONE)
+            .forEach(each -> probeRefusals.put(each.node(), each.code()));
         baseline.observe(serving, probes.operation().level());
         baseline.observe(
             nodesOf(probes, each -> each.levelShown(probes.operation()) != ServiceLevel.NONE),
@@ -244,6 +263,10 @@ public final class RecoveryView {
     List<String> below = new ArrayList<>(nodes);
     for (Probes round : probes.rounds()) {
       below.removeAll(nodesOf(round, each -> each.levelShown(round.operation()).isAtLeast(level)));
+      if (round.replies().stream().anyMatch(Reply::isOk)) {
+        below.removeAll(
+            nodesOf(round, each -> otherShards.contains(each.node()) && isUsualRefusal(each)));
+      }
     }
     // A probe that never worked on a node proves nothing. The workload's operations do.
     servedNanos.forEach((service, nanos) -> {

@@ -82,7 +82,8 @@ public final class Gap {
    * previous such failure is lost. That does not hold for the recovery from a fault, which ends
    * when the node serves again, and does not include a gap that had begun without the fault.
    *
-   * @param hasNodeRecovered whether the node has since served a request with the same access
+   * @param hasNodeRecovered whether the node has since served a request with the same access. That
+   *     says nothing about a key, since data may be loaded in stages.
    */
   void addEvidence(
       Attempt failure, long faultEndNanos, boolean hasNodeRecovered, boolean isExcused) {
@@ -97,7 +98,7 @@ public final class Gap {
       isSpontaneous = hasRecovered;
     } else if (!isExcused
         && (hasRecovered
-            || (hasNodeRecovered && subject.successes > 0)
+            || (hasNodeRecovered && subject.successes > 0 && !subject.isArgument())
             || lostNanos >= Outages.MIN_INTERRUPTION_NANOS)) {
       long fromNanos = Math.max(lastSentNanos, faultEndNanos + Outages.SETTLING_NANOS);
       lostNanos += Math.max(0, Math.min(sentNanos, endNanos() + MAX_UNOBSERVED_NANOS) - fromNanos);

@@ -73,12 +73,12 @@ final class OperationKind {
     return nodes.computeIfAbsent(node, _ -> new Subject(this, Trait.NODE, ServiceView.NEVER));
   }
 
-  /** Starts to track {@code traits}, which are assumed to have worked until {@code failure}. */
-  void track(List<Trait> traits, Attempt failure) {
+  /** Starts to track {@code traits}, which last worked at {@code servedNanos}. */
+  void track(List<Trait> traits, long servedNanos) {
     traits.stream()
         .filter(this::mustBeServed)
-        .forEach(each ->
-            arguments.computeIfAbsent(each, _ -> new Subject(this, each, failure.invokedNanos())));
+        .forEach(
+            each -> arguments.computeIfAbsent(each, _ -> new Subject(this, each, servedNanos)));
   }
 
   /** Returns the subjects of those {@code traits} that are tracked. */

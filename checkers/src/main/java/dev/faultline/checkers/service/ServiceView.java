@@ -48,6 +48,10 @@ public final class ServiceView {
   private long lastDisturbedNanos = NEVER;
   private long recoveredNanos = Long.MAX_VALUE;
   private long nowNanos = NEVER;
+  private long lastFailureNanos = NEVER;
+
+  /** When a period without faults and failures last ended. Until then, all arguments worked. */
+  private long quietNanos = NEVER;
 
   /** Whether a node has exited or been damaged, or the run has given up. That excuses the rest. */
   boolean isImpaired;
@@ -178,6 +182,12 @@ public final class ServiceView {
   }
 
   private void failed(OperationKind kind, Attempt failure) {
+    if (activeFaults.isEmpty()
+        && failure.invokedNanos() - Math.max(lastFailureNanos, lastDisturbedNanos)
+            >= Outages.SETTLING_NANOS) {
+      quietNanos = failure.invokedNanos();
+    }
+    lastFailureNanos = failure.completedNanos();
     Subject node = kind.node(failure.node());
     boolean isDisturbed =
         followUp == null
@@ -219,11 +229,11 @@ public final class ServiceView {
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
-    kind.track(failure.keyTraits(), failure);
+    kind.track(failure.keyTraits(), quietNanos);
     for (OperationKind each : List.of(kind, anyKind)) {
       if (blamesArguments) {
         each.relapses++;
-        each.track(traits, failure);
+        each.track(traits, quietNanos);
       }
       for (Subject argument : each.argumentsWith(traits)) {
         Gap gap = argument.failed(failure, description);

@@ -33,11 +33,13 @@ class ServiceRuleTest {
     ONE_COMBINATION_FAILS_ON_ONE_NODE("order with item=3 with size=2 through n2 kept failing"),
     EACH_NODE_LACKS_A_SHARD(null),
     SHARDS_MOVE(null),
+    ONE_ITEM_FAILS_AFTER_THE_RECOVERY("order with item=3 kept failing"),
     OUTAGE_WITH_LOAD_SHEDDING("kept failing"),
     LASTING_RELAPSE_SOON_AFTER_A_FAULT("order kept failing"),
     ELECTION(null),
     OUTAGE_DURING_A_FAULT(null),
     SLOW_RECOVERY(null),
+    SLOW_RECOVERY_OF_ONE_ITEM(null),
     RELAPSE_SOON_AFTER_A_FAULT(null),
     OUTAGE_ON_A_BUSY_MACHINE(null),
     SUSPENDED_MACHINE(null),
@@ -70,6 +72,8 @@ class ServiceRuleTest {
         case OUTAGE_WITH_LOAD_SHEDDING -> isInPeriod || random.nextInt(4) > 0;
         case ELECTION, SUSPENDED_MACHINE -> second >= 10 && second < 13;
         case SLOW_RECOVERY -> second >= 8 && second < 25;
+        case SLOW_RECOVERY_OF_ONE_ITEM -> second >= 8 && second < (item == 3 ? 25 : 10);
+        case ONE_ITEM_FAILS_AFTER_THE_RECOVERY -> item == 3 && second >= 15;
         case RELAPSE_SOON_AFTER_A_FAULT -> isInPeriod;
         case LASTING_RELAPSE_SOON_AFTER_A_FAULT -> second >= 10 && second < 22;
         case NEW_LEADER -> node != (second < 10 ? 1 : 2);
@@ -81,7 +85,12 @@ class ServiceRuleTest {
     int faultEnd() {
       return switch (this) {
         case OUTAGE_DURING_A_FAULT -> 18;
-        case SLOW_RECOVERY, RELAPSE_SOON_AFTER_A_FAULT, LASTING_RELAPSE_SOON_AFTER_A_FAULT -> 9;
+        case SLOW_RECOVERY,
+            SLOW_RECOVERY_OF_ONE_ITEM,
+            ONE_ITEM_FAILS_AFTER_THE_RECOVERY,
+            RELAPSE_SOON_AFTER_A_FAULT,
+            LASTING_RELAPSE_SOON_AFTER_A_FAULT ->
+            9;
         default -> 0;
       };
     }

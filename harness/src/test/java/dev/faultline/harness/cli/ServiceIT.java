@@ -36,6 +36,13 @@ class ServiceIT {
         .contains("linearizable");
   }
 
+  /** After the main phase, the workload may send a node none of its keys. */
+  @Test
+  void aShardRecoversAlthoughItRefusesTheProbe() throws Exception {
+    assertThat(run("-DSHARDS=5", "--nodes=5 --clients=roaming --faults=none --duration=15s", 0))
+        .contains("linearizable");
+  }
+
   /** The outage lasts from second 3 to second 15, and a pause is due at second 6. */
   @Test
   void aFaultDoesNotExcuseAnOutageThatPrecededIt() throws Exception {
