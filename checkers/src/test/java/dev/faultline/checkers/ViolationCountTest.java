@@ -77,6 +77,23 @@ class ViolationCountTest {
     assertThat(count(checker, script)).isEqualTo(stale);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {4, 15})
+  void eachLostAppendCounts(int lostOneIn) {
+    Script script = new Script();
+    List<Integer> kept = new ArrayList<>();
+    for (int value = 1; value <= VALUES; value++) {
+      script.did(0, "txn", "[[\"append\",\"k\",%d]]".formatted(value));
+      if (value % lostOneIn != 0) {
+        kept.add(value);
+      }
+    }
+    script.did(1, "txn", "[[\"r\",\"k\",null]]", "[[\"r\",\"k\",%s]]".formatted(kept));
+    Checker checker = new TransactionChecker(Workload.APPEND, TransactionOptions.standard());
+
+    assertThat(count(checker, script)).isEqualTo(VALUES - kept.size());
+  }
+
   private static long count(Checker checker, Script script) {
     return checker
         .check(new Recording(script.history(), null), Budget.standard())

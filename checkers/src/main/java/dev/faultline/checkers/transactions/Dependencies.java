@@ -203,6 +203,34 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
             .anyMatch(it -> it.isOk() && it.completion() < transactions.get(t).invocation());
   }
 
+  /**
+   * Counts the appends that had been acknowledged before the last read of their list lacked them.
+   */
+  long lostAppendCount() {
+    if (transactions.workload != Workload.APPEND) {
+      return 0;
+    }
+    Map<Integer, Integer> lastReads = new HashMap<>();
+    transactions.forEachRead(read -> lastReads.put(transactions.key(read), read));
+    Set<Integer> found = new HashSet<>();
+    lastReads
+        .values()
+        .forEach(read ->
+            IntStream.range(0, transactions.length(read))
+                .forEach(index -> found.add(transactions.versionRead(read, index))));
+    return IntStream.range(0, transactions.operationCount())
+        .filter(op -> transactions.isWrite(op) && !found.contains(transactions.value(op)))
+        .filter(op -> {
+          Transaction writer = transactions.get(transactions.transactionOf(op));
+          Integer read = lastReads.get(transactions.key(op));
+          return writer.isOk()
+              && read != null
+              && writer.completion()
+                  < transactions.get(transactions.transactionOf(read)).invocation();
+        })
+        .count();
+  }
+
   /** Returns whether {@code op} is a read of a version that some transaction installed. */
   private boolean readsInstalledVersion(int op) {
     return transactions.isRead(op) && requireOrder().isInstalled(transactions.versionRead(op));

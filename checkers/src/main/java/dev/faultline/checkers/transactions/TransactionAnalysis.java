@@ -514,8 +514,10 @@ final class TransactionAnalysis {
   }
 
   long violationCount(Anomaly anomaly) {
-    return Math.max(
-        counts.getOrDefault(anomaly, 0), cycles.containsKey(anomaly) ? staleTransactionCount : 0);
+    long count = counts.getOrDefault(anomaly, 0);
+    return cycles.containsKey(anomaly) || anomaly == Anomaly.INCOMPATIBLE_ORDER
+        ? Math.max(count, Math.max(staleTransactionCount, dependencies.lostAppendCount()))
+        : count;
   }
 
   int cyclicComponentCount() {

@@ -264,11 +264,13 @@ final class Attribution {
     }
   }
 
-  /** Replays the failure on the old build, once. */
+  /** Replays the failure on the old build, once. That only decides whether pairs follow. */
   private boolean isWorseThan(UnaryOperator<Candidate> oldBuild)
       throws IOException, EnvironmentException {
     if (!isWorseByBuild.containsKey(oldBuild)) {
-      isWorseByBuild.put(oldBuild, exceeds(ofBuild(oldBuild)));
+      Optional<Extent> old = ofBuild(oldBuild).run(0);
+      isWorseByBuild.put(
+          oldBuild, old.filter(it -> it.violations() < failure.extent().violations()).isPresent());
     }
     return isWorseByBuild.getOrDefault(oldBuild, false);
   }
