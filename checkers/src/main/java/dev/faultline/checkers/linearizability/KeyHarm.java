@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * One kind of harm to an invalid register or set. The search ends at a key's first violation, so it
  * shows neither how much of the key is harmed, nor in which other ways.
  *
- * @param kind {@code LOST_WRITE} for all that is lost or stale
+ * @param kind {@code LOST_WRITE} for lost or stale data
  * @param count a lower bound for the harmed operations
  * @param evidence ends with the first read that shows it
  * @param explanation may scan the whole history, so it is computed only on demand

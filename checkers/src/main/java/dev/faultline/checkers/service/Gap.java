@@ -83,7 +83,7 @@ public final class Gap {
    * when the node serves again, and does not include a gap that had begun without the fault.
    *
    * @param hasNodeRecovered whether the node has since served a request with the same access. That
-   *     says nothing about a key, since data may be loaded in stages.
+   *     is no evidence for a key, since data may be loaded in stages.
    */
   void addEvidence(
       Attempt failure, long faultEndNanos, boolean hasNodeRecovered, boolean isExcused) {

@@ -30,7 +30,7 @@ public final class Outages {
   static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** A kind says more than all requests, a node more than its keys, and a key more than a pair. */
+  /** Prefers a kind to all requests, a node to its keys, and a key to a pair of arguments. */
   private static final Comparator<Gap> MOST_TELLING_FIRST =
       Comparator.comparing((Gap gap) -> gap.subject.kind.isAnyKind())
           .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : Integer.MIN_VALUE);

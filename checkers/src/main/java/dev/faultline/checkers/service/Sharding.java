@@ -19,7 +19,7 @@ final class Sharding {
   /** Load shedding rarely refuses one key so often, each time directly after another's success. */
   private static final int MIN_RELAPSES = 8;
 
-  /** What the nodes have done with one key or value. */
+  /** The successes and refusals of one key or value. */
   private static final class Usage {
     final Turns all = new Turns();
     Turns withoutFailure = new Turns();

@@ -346,7 +346,7 @@ final class Attribution {
     return withOnly(kept, reproducer(kept, variation));
   }
 
-  /** If kills were left out, a restart comes from a disk error, and is no need of its own. */
+  /** If kills were left out, a restart comes from a disk error, and is not a separate need. */
   private Optional<Failure> withOnly(Conditions kept, Reproducer run)
       throws IOException, EnvironmentException {
     Conditions implied =
