@@ -50,7 +50,9 @@ class BudgetTest {
           unknown++;
         } else {
           assertThat(result.verdict()).isEqualTo(right);
-          assertThat(result.findings()).hasSize(right instanceof Verdict.Invalid ? 1 : 0);
+          // If there was no time to explain the read, its harm is a further finding.
+          assertThat(result.findings().stream().map(each -> each.impossibleEvent()).distinct())
+              .hasSize(right instanceof Verdict.Invalid ? 1 : 0);
         }
         looks += 1 + looks / 20;
       } while (looks < 100_000 && !isComplete(result));
