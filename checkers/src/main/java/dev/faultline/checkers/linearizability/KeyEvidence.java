@@ -140,12 +140,14 @@ final class KeyEvidence {
                     ? algorithm.explain(violation)
                     : Optional.empty())
             .orElseGet(() -> {
-              boolean isRefusal =
-                  isRegister && blocked.access(keyHistory.model()).refutes() != null;
+              String sentence = formatter.describeImpossible(blocked, counterexample);
+              if (isRegister && blocked.access(keyHistory.model()).refutes() != null) {
+                return new Explanation(ObjectAnomaly.FALSE_REFUSAL, sentence, List.of());
+              }
+              ObjectAnomaly kind =
+                  isRegister ? ObjectAnomaly.IMPOSSIBLE_ORDER : ObjectAnomaly.NOT_LINEARIZABLE;
               return new Explanation(
-                  isRefusal ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NOT_LINEARIZABLE,
-                  formatter.describeImpossible(blocked, counterexample),
-                  List.of());
+                  kind, sentence, List.of(), null, ObjectAnomaly.NOT_LINEARIZABLE);
             });
     return finding(counterexample, blocked, explanation, isRegister);
   }

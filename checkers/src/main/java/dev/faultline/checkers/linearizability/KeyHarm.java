@@ -40,11 +40,15 @@ record KeyHarm(
     Map<Object, Integer> writtenUntil = new HashMap<>(Map.of(model.initial(), -1));
     Set<Json> refused = new HashSet<>();
     for (TimedOperation each : all) {
-      Json value = each.access(model).leaves();
-      if (value != null && each.isFailed()) {
+      // A store with stale data may also apply a compare-and-set that it has refused, which is no
+      // further harm.
+      TimedOperation write =
+          each.call().answer() == Call.Answer.REFUSED ? each.asIndeterminate() : each;
+      Json value = write.access(model).leaves();
+      if (value != null && write.isFailed()) {
         refused.add(value);
       } else if (value != null) {
-        writtenUntil.merge(value, each.completion(), Math::max);
+        writtenUntil.merge(value, write.completion(), Math::max);
       }
     }
     // For each read, by when the oldest value was written that it or a later read returned.

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Script;
+import dev.faultline.checkers.Sentences;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +53,25 @@ class GeneratedHarmsTest {
           .map(GeneratedHarmsTest::harmOf)
           .containsExactlyInAnyOrderElementsOf(planted);
     }
+  }
+
+  /** The refusal came from stale data, so its later effect is not another bug. */
+  @Test
+  void aRefusedChangeThatTakesEffectIsNoFurtherHarm() {
+    Script script = new Script().did(0, "write", "1").did(0, "write", "2").did(1, "read", "1");
+    script.did(1, "cas", "[2,3]", "false").did(1, "read", "3");
+
+    assertThat(ScriptCheck.check("cas-register", script).violations())
+        .map(GeneratedHarmsTest::harmOf)
+        .containsExactly(Harm.LOSS);
+  }
+
+  @Test
+  void valuesInAnImpossibleOrderHaveAKindOfTheirOwn() {
+    Script script = new Script().invoke(0, "write", "1").invoke(1, "write", "2").ok(0).ok(1);
+    script.invoke(2, "read", "null").invoke(3, "read", "null").ok(2, "1").ok(3, "2");
+
+    Sentences.check(ObjectAnomaly.IMPOSSIBLE_ORDER, ScriptCheck.violation("cas-register", script));
   }
 
   private static Harm harmOf(Finding finding) {

@@ -43,7 +43,7 @@ class StoredRunsTest {
         .anySatisfy(said -> assertThat(said).startsWith("Only large differences in speed"));
   }
 
-  /** They were told apart by their sentences. */
+  /** They were told apart by their sentences, and had only the first violation of each key. */
   @Test
   @Tag("nightly")
   void findingsOfAnEarlierHuntHaveTodaysKinds() throws Exception {
@@ -62,7 +62,7 @@ class StoredRunsTest {
                     .toList();
             assertThat(FindingKinds.allIn(stored))
                 .isNotEmpty()
-                .isEqualTo(FindingKinds.allIn(Reanalysis.of(run).results()));
+                .isSubsetOf(FindingKinds.allIn(Reanalysis.of(run).results()));
           });
     }
   }

@@ -63,6 +63,7 @@ public record Harm(String key, String title, boolean namesCause) {
   private static final List<String> UNSPECIFIC =
       words(
           ObjectAnomaly.FALSE_REFUSAL,
+          ObjectAnomaly.IMPOSSIBLE_ORDER,
           ReplicaAnomaly.DIVERGED_CONTENTS,
           ReplicaAnomaly.DIVERGED_REVISIONS);
 

@@ -8,6 +8,8 @@ import java.util.Set;
 public enum ObjectAnomaly implements Finding.Kind {
   /** The operations have no valid order, and no more specific kind applies. */
   NOT_LINEARIZABLE("Linearizability violation"),
+  /** A register returned values that clients had written, but in no possible order. */
+  IMPOSSIBLE_ORDER("Impossible order of values"),
   /** A read missed an acknowledged write. */
   STALE_READ("Stale read"),
   /** An acknowledged write is gone from every node, and no client saw its value again. */
