@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.faultline.results.RunDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,7 @@ final class HarnessProcess {
     try (Stream<Path> entries = Files.list(runs)) {
       return entries
           .filter(entry -> Files.isDirectory(entry) && !Files.isSymbolicLink(entry))
+          .filter(entry -> !entry.endsWith(RunDirectory.BUILDS))
           .toList()
           .stream();
     }

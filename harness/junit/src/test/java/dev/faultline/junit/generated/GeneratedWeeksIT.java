@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Compares what a week of nightly tests reports with the bugs that the store really had. The system
@@ -38,28 +38,38 @@ class GeneratedWeeksIT {
   /**
    * In the first week, a fixed bug's run also has the fault of another bug. In the second, a bug
    * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
-   * crash that needs no fault is fixed, and one with the same error remains. In the others, a bug
-   * spreads in runs that also have the violations of another.
+   * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
+   * spreads in runs that also have the violations of another. In the last, a lost write shows only
+   * as an impossible order.
    */
   @ParameterizedTest
-  @ValueSource(longs = {9008, 9108, 20_007, 20_029, 23_019})
-  void weeksThatAreEasyToMisjudge(long seed, @TempDir Path directory) throws IOException {
+  @CsvSource({
+    "9008, RIGHTLY_FIXED",
+    "9108, QUIET_NIGHT",
+    "20007, FINDING_OF_A_BUG",
+    "20029, FINDING_OF_A_BUG",
+    "23019, FINDING_OF_A_BUG",
+    "35116, FINDING_OF_A_BUG"
+  })
+  void weeksThatAreEasyToMisjudge(long seed, Outcome expected, @TempDir Path directory)
+      throws IOException {
     GeneratedWeek week =
         new GeneratedWeek(seed, directory, new GeneratedWeek.Runs(), new GeneratedWeek.Runs());
+
     assertThat(week.execute())
         .as(week::log)
-        .contains(Outcome.NEW_BUG_FLAGGED)
+        .contains(Outcome.NEW_BUG_FLAGGED, expected)
         .doesNotContainAnyElementsOf(WRONG);
   }
 
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
-    // The default weeks include a confirmed fix, a hunt, a killed night and a slower build.
-    long firstSeed = Long.getLong("weeks.seed", 252);
+    // The default weeks include a hunt, a killed night and a slower build.
+    long firstSeed = Long.getLong("weeks.seed", 253);
     Map<Outcome, Integer> all = new EnumMap<>(Outcome.class);
     GeneratedWeek.Runs allRuns = new GeneratedWeek.Runs();
     GeneratedWeek.Runs quietRuns = new GeneratedWeek.Runs();
-    for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 3); seed++) {
+    for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("weeks.count", 2); seed++) {
       Path files = directory.resolve("week-" + seed);
       GeneratedWeek week = new GeneratedWeek(seed, files, allRuns, quietRuns);
       if (Boolean.getBoolean("weeks.hidden") && !week.hasHiddenBug()) {
@@ -77,7 +87,7 @@ class GeneratedWeeksIT {
     System.out.printf("replays and retests: %s; in quiet nights: %s%n", allRuns, quietRuns);
 
     assertThat(all.keySet())
-        .contains(Outcome.NEW_BUG_FLAGGED, Outcome.FINDING_OF_A_BUG, Outcome.RIGHTLY_FIXED)
+        .contains(Outcome.NEW_BUG_FLAGGED, Outcome.FINDING_OF_A_BUG)
         .doesNotContain(Outcome.WRONGLY_FIXED, Outcome.FINDING_FORGOTTEN);
     assertThat(all.getOrDefault(Outcome.NEW_BUG_MISSED, 0))
         .isLessThanOrEqualTo(all.getOrDefault(Outcome.NEW_BUG_FLAGGED, 0) / 19);
