@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * removals, or with additions that return whether the set changed, are left undecided.
  */
 final class SetOrder {
+  private static final String ACKNOWLEDGED = "its addition was acknowledged";
 
   /**
    * The result of a query in flight: either the element that a {@code contains} did not find, or
@@ -281,14 +282,18 @@ final class SetOrder {
   static Explanation missedAddition(
       OperationFormatter formatter, TimedOperation read, TimedOperation add) {
     String sentence =
-        "%s, %s after its addition was acknowledged"
-            .formatted(
-                formatter.describeAt(
-                    read.invocation(),
-                    "did not see element "
-                        + OperationFormatter.abbreviatedJson(add.call().argument())),
-                formatter.timeBetween(add.completion(), read.invocation()));
+        describeMissed(
+            formatter, read.invocation(), add.call().argument(), add.completion(), ACKNOWLEDGED);
     return new Explanation(ObjectAnomaly.MISSING_ELEMENT, sentence, List.of(add));
+  }
+
+  /** Describes a read that lacks {@code element}, although it followed the event {@code known}. */
+  private static String describeMissed(
+      OperationFormatter formatter, int read, Json element, int known, String occasion) {
+    String action = "did not see element " + OperationFormatter.abbreviatedJson(element);
+    return "%s, %s after %s"
+        .formatted(
+            formatter.describeAt(read, action), formatter.timeBetween(known, read), occasion);
   }
 
   /** Explains that {@code later} missed an element that {@code observer} had observed or added. */
@@ -301,13 +306,12 @@ final class SetOrder {
       boolean added = ModelSpace.callOf(operations, observer).f().equals(SetOfValues.ADD);
       return Explanation.of(
           ObjectAnomaly.MISSING_ELEMENT,
-          "%s, %s after %s"
-              .formatted(
-                  formatter.describeAt(queryInvocation, "did not see element " + value),
-                  formatter.timeBetween(operations.completion(observer), queryInvocation),
-                  added
-                      ? "its addition was acknowledged"
-                      : formatter.client(observerInvocation) + " saw it"));
+          describeMissed(
+              formatter,
+              queryInvocation,
+              elementWithId(element),
+              operations.completion(observer),
+              added ? ACKNOWLEDGED : formatter.client(observerInvocation) + " saw it"));
     }
     // A long fork: each of two reads observed an element that the other missed.
     Set<Json> found = new HashSet<>(elements(observer));

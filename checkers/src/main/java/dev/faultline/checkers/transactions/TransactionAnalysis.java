@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -513,11 +514,16 @@ final class TransactionAnalysis {
         : ModelLattice.ruledOutBy(unconditional);
   }
 
-  long violationCount(Anomaly anomaly) {
-    long count = counts.getOrDefault(anomaly, 0);
-    return cycles.containsKey(anomaly) || anomaly == Anomaly.INCOMPATIBLE_ORDER
-        ? Math.max(count, Math.max(staleTransactionCount, dependencies.lostAppendCount()))
-        : count;
+  /** Returns the number of harmed operations for each of the {@code violations}, by its word. */
+  Json violationCounts(Iterable<Anomaly> violations) {
+    long missed = Math.max(staleTransactionCount, dependencies.lostAppendCount());
+    Map<String, Json> byWord = new LinkedHashMap<>();
+    for (Anomaly each : violations) {
+      boolean missesWrites = cycles.containsKey(each) || each == Anomaly.INCOMPATIBLE_ORDER;
+      byWord.put(
+          each.word(), Json.of(Math.max(counts.getOrDefault(each, 0), missesWrites ? missed : 0L)));
+    }
+    return new Json.Obj(byWord);
   }
 
   int cyclicComponentCount() {

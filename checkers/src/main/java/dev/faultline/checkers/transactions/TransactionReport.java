@@ -341,9 +341,7 @@ final class TransactionReport {
     details.put(FORBIDDEN, anomaliesJson(true));
     details.put(ALLOWED, anomaliesJson(false));
     if (verdict instanceof Verdict.Invalid) {
-      Map<String, Json> counts = new LinkedHashMap<>();
-      violations.forEach(each -> counts.put(each.word(), Json.of(analysis.violationCount(each))));
-      details.put(CheckResult.VIOLATION_COUNT, new Json.Obj(counts));
+      details.put(CheckResult.VIOLATION_COUNT, analysis.violationCounts(violations));
     }
     ModelLattice.RuledOut excluded =
         verdict instanceof Verdict.Valid

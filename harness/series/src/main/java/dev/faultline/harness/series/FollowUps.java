@@ -318,26 +318,24 @@ final class FollowUps {
    * provided that it had this finding.
    */
   private Optional<UnaryOperator<Candidate>> oldBuild(Signature finding, Failure failure) {
-    List<String> builds = series.earlier().nights().stream().map(Night::build).toList();
-    List<Optional<Ledger.Entry>> entries =
+    List<Signature> involved =
         Stream.concat(
                 Stream.of(finding), suspectsOf(failure).stream().filter(it -> it.hides(finding)))
-            .map(series.earlier()::entry)
             .toList();
+    List<Ledger.Entry> entries =
+        involved.stream().flatMap(each -> series.earlier().entry(each).stream()).toList();
+    // An error occurs once in a run, and a finding of this night is in no kept build.
+    if (finding.harm().namesCause() || entries.size() < involved.size()) {
+      return Optional.empty();
+    }
+    List<String> builds = series.earlier().nights().stream().map(Night::build).toList();
+    List<String> buildsWithFinding = entries.getFirst().fix().badBuilds();
     return entries.stream()
-        .flatMap(Optional::stream)
         .max(Comparator.comparingInt(each -> builds.lastIndexOf(String.valueOf(each.keptBuild()))))
-        .filter(_ -> entries.stream().allMatch(Optional::isPresent))
         .filter(each ->
             each.signature().equals(finding)
-                || entries
-                    .getFirst()
-                    .orElseThrow()
-                    .fix()
-                    .badBuilds()
-                    .contains(String.valueOf(each.keptBuild())))
+                || buildsWithFinding.contains(String.valueOf(each.keptBuild())))
         .filter(each -> !series.night.build().equals(each.keptBuild()))
-        .filter(_ -> !finding.harm().namesCause()) // An error occurs once in a run.
         .flatMap(series::kept)
         .flatMap(kept -> kept.buildFor(failure, configurations()));
   }
