@@ -65,13 +65,16 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         jepsenFaults.processNemesisEvent(i);
         continue;
       }
-      FaultWindow parsed = parseWindow(history, i);
       switch (history.f(i)) {
-        case START -> windows.put(parsed.id(), parsed);
-        // A skipped fault may have only a stop event.
-        case STOP ->
-            windows.put(
-                parsed.id(), merge(windows.getOrDefault(parsed.id(), parsed), parsed, value));
+        case START -> {
+          FaultWindow start = parseWindow(history, i);
+          windows.put(start.id(), start);
+        }
+        case STOP -> {
+          // A skipped fault may have only a stop event.
+          FaultWindow stop = parseWindow(history, i);
+          windows.put(stop.id(), merge(windows.getOrDefault(stop.id(), stop), stop, value));
+        }
         case PHASE -> phases.add(new Phase(text(value, PHASE), history.timeNanos(i), i, value));
         default -> {
           // Ignore other nemesis events, for forward compatibility.

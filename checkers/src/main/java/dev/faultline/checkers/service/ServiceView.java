@@ -229,6 +229,16 @@ public final class ServiceView {
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
+    addToArguments(kind, failure, description, traits, blamesArguments);
+    addToKind(kind, failure, description);
+  }
+
+  private void addToArguments(
+      OperationKind kind,
+      Attempt failure,
+      List<String> description,
+      List<Trait> traits,
+      boolean blamesArguments) {
     kind.track(failure.keyTraits(), quietNanos);
     for (OperationKind each : List.of(kind, anyKind)) {
       if (blamesArguments) {
@@ -242,6 +252,9 @@ public final class ServiceView {
         }
       }
     }
+  }
+
+  private void addToKind(OperationKind kind, Attempt failure, List<String> description) {
     boolean mustBeReliable =
         wasReliable
             && failure.invokedNanos() >= recoveredNanos

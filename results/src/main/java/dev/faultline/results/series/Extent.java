@@ -20,6 +20,9 @@ public record Extent(long violations, long operations) {
 
   private static final double CLEAR_FACTOR = 1.5;
 
+  /** A build that adds less harm than this is not worth a red night. */
+  private static final double WORSE_FACTOR = 1.2;
+
   /** Returns the extent of each kind of violation, together with the others of its harm. */
   static Map<String, Extent> byKind(History history, List<CheckResult> results) {
     Map<String, Long> counts = new TreeMap<>();
@@ -50,5 +53,24 @@ public record Extent(long violations, long operations) {
     return violations > CLEAR_FACTOR * other.violations
         && violations > other.violations + 2 * Math.sqrt((double) other.violations)
         && share() > CLEAR_FACTOR * other.share();
+  }
+
+  /** Returns 1 if this clearly exceeds {@code other}, -1 if that exceeds this, and otherwise 0. */
+  public int compareFaults(Extent other) {
+    return Boolean.compare(clearlyExceeds(other), other.clearlyExceeds(this));
+  }
+
+  /**
+   * Returns 1 if both the violations and their share are higher than in {@code old}, and -1 if
+   * either is lower. A change of speed leaves one of the two as it was, so chance then gives -1 at
+   * least as often as 1, however small the counts are.
+   */
+  public int compareBuilds(Extent old) {
+    if (old.violations > WORSE_FACTOR * violations || old.share() > WORSE_FACTOR * share()) {
+      return -1;
+    }
+    return violations > WORSE_FACTOR * old.violations && share() > WORSE_FACTOR * old.share()
+        ? 1
+        : 0;
   }
 }

@@ -4,9 +4,11 @@ import dev.faultline.results.FindingKind;
 import dev.faultline.results.FindingKinds;
 import dev.faultline.results.migration.EarlierKinds;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +18,10 @@ import java.util.stream.Stream;
  * identifiers of earlier releases included them.
  */
 public record Identity(String system, String workload, FindingKind kind) {
+  /** A class of harm has hundreds of names for a system, and reports ask for them for each run. */
+  private static final Map<Map.Entry<String, List<FindingKind>>, List<String>> NAMES_OF_SAME_HARM =
+      new ConcurrentHashMap<>();
+
   /** The checker of a difference in answers. Its violation ends with its identifier. */
   public static final String ANSWERS = "answers";
 
@@ -62,12 +68,20 @@ public record Identity(String system, String workload, FindingKind kind) {
     if (acceptedIds.isEmpty()) {
       return Optional.empty();
     }
-    Stream<String> ofSameHarm =
-        Harm.kindsLike(kind).stream()
-            .flatMap(like ->
-                EarlierKinds.WORKLOADS.stream().map(other -> new Identity(system, other, like)))
-            .map(Identity::shortName);
-    return Stream.concat(names().stream(), ofSameHarm).filter(acceptedIds::contains).findFirst();
+    return Stream.concat(names().stream(), namesOfSameHarm().stream())
+        .filter(acceptedIds::contains)
+        .findFirst();
+  }
+
+  private List<String> namesOfSameHarm() {
+    return NAMES_OF_SAME_HARM.computeIfAbsent(
+        Map.entry(system, Harm.kindsLike(kind)),
+        key ->
+            key.getValue().stream()
+                .flatMap(like ->
+                    EarlierKinds.WORKLOADS.stream().map(other -> new Identity(system, other, like)))
+                .map(Identity::shortName)
+                .toList());
   }
 
   @Override

@@ -23,18 +23,23 @@ public final class ControlCharacters {
    * newline, as a JSON escape (a backslash, {@code u} and four hex digits). Valid JSON stays valid.
    */
   public static String escape(String text) {
-    if (isPlainAscii(text)) {
-      return text; // All output of simulated Java nodes passes through here.
+    if (isPlain(text)) {
+      return text; // All JSON files and all output of simulated Java nodes pass through here.
     }
     return CONTROL
         .matcher(FORMATTING.matcher(text).replaceAll(""))
         .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)));
   }
 
-  private static boolean isPlainAscii(String text) {
+  /** Returns true for ASCII and the common characters beyond it, such as dashes and arrows. */
+  private static boolean isPlain(String text) {
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
-      if ((each < ' ' || each > '~') && each != '\n' && each != '\t') {
+      boolean isPrintable =
+          each <= '~'
+              ? each >= ' '
+              : (each >= 0xA0 && each < 0x202A) || (each > 0x2069 && each < 0xD800);
+      if (!isPrintable && each != '\n' && each != '\t') {
         return false;
       }
     }

@@ -47,10 +47,15 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
- * Executes the runs of a campaign, sequentially or in parallel, and saves the campaign after each
- * run. {@link #execute} blocks. Meanwhile {@link #interrupt} may be called from any thread.
+ * Executes the runs of a campaign, sequentially or in parallel, and saves the campaign as they end.
+ * {@link #execute} blocks. Meanwhile {@link #interrupt} may be called from any thread.
  */
 public final class CampaignRunner {
+  /**
+   * The next save waits this many times as long as the last one took. The file grows with each run,
+   * so saving after every one of thousands would take longer than the runs.
+   */
+  private static final int SAVE_INTERVAL_FACTOR = 20;
 
   private final CampaignDirectory directory;
   private final Set<String> cellsWithFixedSeeds;
@@ -134,7 +139,7 @@ public final class CampaignRunner {
     campaign.write(directory.json());
     int threads = Math.max(parallelism, workers.maxParallelism());
     series.executeAll(threads, threads, new CellQueue(campaign.shardCells()));
-
+    campaign.write(directory.json());
     return campaign;
   }
 
@@ -152,6 +157,7 @@ public final class CampaignRunner {
     private final Deque<CampaignCell> running = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
     private long totalRunNanos = savedNanos;
+    private long nextSaveNanos = startNanos;
     private int lastTriedIndex = -1;
 
     CellQueue(List<CampaignCell> cells) {
@@ -216,7 +222,11 @@ public final class CampaignRunner {
       totalRunNanos += ended.attempts().stream().mapToLong(RunOutcome::durationNanos).sum();
       savedNanos = Math.max(0, totalRunNanos - (System.nanoTime() - startNanos) * parallelism);
       campaign = campaign.with(ended);
-      campaign.write(directory.json());
+      long now = System.nanoTime();
+      if (now - nextSaveNanos >= 0) {
+        campaign.write(directory.json());
+        nextSaveNanos = now + SAVE_INTERVAL_FACTOR * (System.nanoTime() - now);
+      }
       listener.runEnded(ended, campaign);
     }
   }

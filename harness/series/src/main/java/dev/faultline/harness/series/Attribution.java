@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,16 +37,25 @@ import java.util.function.UnaryOperator;
 final class Attribution {
   private static final double NAMING_SIGNIFICANCE = 0.03;
 
-  // The scores at which a sequential sign test ends. Chance reaches n in about 1 of 2^n tests.
-  private static final int SCORE_OF_KNOWN_NEED = 5;
-  private static final int SCORE_OF_NEW_FAILURE = 6;
-  private static final int SCORE_OF_NEW_NEED = 8;
-  private static final int SCORE_OF_WORSE_BUILD = 10;
   private static final int PENALTY = 3;
   private static final int PAIRS_PER_POINT = 4;
 
   /** Two builds share no beginning of a run, so fewer of their pairs differ. */
   private static final int PAIRS_PER_POINT_OF_BUILDS = 12;
+
+  /**
+   * A sequential sign test, in which each pair that {@code order} decides adds a point or the
+   * penalty. Chance reaches a score of n in about 1 of 2^n tests.
+   */
+  private record SignTest(
+      int provingScore, int pairsPerPoint, ToIntBiFunction<Extent, Extent> order) {
+    static final SignTest KNOWN_NEED = new SignTest(5, PAIRS_PER_POINT, Extent::compareFaults);
+    static final SignTest NEW_NEED = new SignTest(8, PAIRS_PER_POINT, Extent::compareFaults);
+    static final SignTest NEW_FAILURE =
+        new SignTest(6, PAIRS_PER_POINT_OF_BUILDS, Extent::compareFaults);
+    static final SignTest WORSE_BUILD =
+        new SignTest(10, PAIRS_PER_POINT_OF_BUILDS, Extent::compareBuilds);
+  }
 
   /** One side of a pair: returns how much harm a variation has; empty if it did not run. */
   private interface Arm {
@@ -177,7 +187,7 @@ final class Attribution {
     Conditions knownNeeds = kindsOf(hidden);
     boolean mayBeNew =
         isOnlyListed
-            || (oldBuild.isPresent() && !needs.includes(all) && isWorseThan(oldBuild.get()));
+            || (oldBuild.isPresent() && !needs.includes(all) && mayBeWorseThan(oldBuild.get()));
     // An error message identifies its bug, so further faults make it no new finding.
     boolean namesCause = failure.signature().harm().namesCause();
     List<Conditions> others =
@@ -194,9 +204,9 @@ final class Attribution {
     Conditions proven = needs;
     if (exceeds(arm(needs))) {
       for (Conditions kind : others) {
-        int score = knownNeeds.includes(kind) ? SCORE_OF_KNOWN_NEED : SCORE_OF_NEW_NEED;
+        SignTest test = knownNeeds.includes(kind) ? SignTest.KNOWN_NEED : SignTest.NEW_NEED;
         Arm without = arm(all.minus(kind));
-        if (exceeds(without) && dominates(arm(all), without, score, PAIRS_PER_POINT, false)) {
+        if (exceeds(without) && dominates(arm(all), without, test, false)) {
           proven = proven.plus(kind);
         }
       }
@@ -212,8 +222,7 @@ final class Attribution {
             || dominates(
                 ofBuild(run -> run),
                 ofBuild(oldBuild.orElseThrow()),
-                SCORE_OF_NEW_FAILURE,
-                PAIRS_PER_POINT_OF_BUILDS,
+                SignTest.NEW_FAILURE,
                 true))) {
       recordNeeds(proven);
     }
@@ -251,12 +260,11 @@ final class Attribution {
       throws IOException, EnvironmentException {
     List<Extent> present = new ArrayList<>();
     List<Extent> old = new ArrayList<>();
-    if (isWorseThan(oldBuild)
+    if (mayBeWorseThan(oldBuild)
         && dominates(
             collecting(ofBuild(run -> run), present),
             collecting(ofBuild(oldBuild), old),
-            SCORE_OF_WORSE_BUILD,
-            PAIRS_PER_POINT_OF_BUILDS,
+            SignTest.WORSE_BUILD,
             known.excessOf(failure).orElse(0.0) >= FollowUps.ALARMING_EXCESS)) {
       observed.addWorse(
           known.signature(),
@@ -264,13 +272,16 @@ final class Attribution {
     }
   }
 
-  /** Replays the failure on the old build, once. That only decides whether pairs follow. */
-  private boolean isWorseThan(UnaryOperator<Candidate> oldBuild)
+  /**
+   * Replays the failure on the old build, once. That only decides whether pairs follow, which they
+   * also do if another violation has concealed the result.
+   */
+  private boolean mayBeWorseThan(UnaryOperator<Candidate> oldBuild)
       throws IOException, EnvironmentException {
     if (!isWorseByBuild.containsKey(oldBuild)) {
       Optional<Extent> old = ofBuild(oldBuild).run(0);
       isWorseByBuild.put(
-          oldBuild, old.filter(it -> it.violations() < failure.extent().violations()).isPresent());
+          oldBuild, old.stream().allMatch(it -> it.violations() < failure.extent().violations()));
     }
     return isWorseByBuild.getOrDefault(oldBuild, false);
   }
@@ -292,21 +303,20 @@ final class Attribution {
     return arm.run(0).filter(failure.extent()::clearlyExceeds).isPresent();
   }
 
-  /** A sequential sign test. Once it is promising, the budget no longer ends it. */
-  private boolean dominates(
-      Arm one, Arm other, int provingScore, int pairsPerPoint, boolean isPromising)
+  /** Once the test is promising, the budget no longer ends it. */
+  private boolean dominates(Arm one, Arm other, SignTest test, boolean isPromising)
       throws IOException, EnvironmentException {
     int score = 0;
-    for (int pair = 1; score < provingScore; pair++) {
+    for (int pair = 1; score < test.provingScore(); pair++) {
       boolean mayContinue = isPromising || score > 0 || pair == 1 || hasBudget.getAsBoolean();
-      if (!mayContinue || pair > pairsPerPoint * (score + 1)) {
+      if (!mayContinue || pair > test.pairsPerPoint() * (score + 1)) {
         return false;
       }
       Optional<Extent> first = one.run(pair);
       Optional<Extent> second = other.run(pair);
       if (first.isPresent() && second.isPresent()) {
-        score += first.get().clearlyExceeds(second.get()) ? 1 : 0;
-        score -= second.get().clearlyExceeds(first.get()) ? PENALTY : 0;
+        int sign = test.order().applyAsInt(first.get(), second.get());
+        score += sign < 0 ? -PENALTY : sign;
       }
     }
     return true;
