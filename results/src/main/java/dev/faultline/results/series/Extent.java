@@ -62,8 +62,8 @@ public record Extent(long violations, long operations) {
 
   /**
    * Returns 1 if both the violations and their share are higher than in {@code old}, and -1 if
-   * either is lower. A change of speed leaves one of the two as it was, so chance then gives -1 at
-   * least as often as 1, however small the counts are.
+   * either is lower. A change of speed leaves one of the two as it was, so chance then gives -1
+   * about as often as 1.
    */
   public int compareBuilds(Extent old) {
     if (old.violations > WORSE_FACTOR * violations || old.share() > WORSE_FACTOR * share()) {

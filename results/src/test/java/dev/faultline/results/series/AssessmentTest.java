@@ -37,6 +37,17 @@ class AssessmentTest {
     assertThat(findings.getFirst().signature().id()).as("users store it").isEqualTo("F-b1d2d202");
   }
 
+  @ParameterizedTest
+  @CsvSource({"linearizable: impossible-order", "linearizable: false-refusal"})
+  void anUnspecificSymptomOfAnAcceptedLossIsNoNewFinding(String symptom) {
+    runs(2, 5, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(1, 5, "kill", symptom);
+
+    assertThat(endNight("b")).containsExactly(Status.ACCEPTED);
+  }
+
   @Test
   void anIsolationAnomalyOnItsOwnIsNotLostData() {
     runs(1, 5, "kill", LOST);

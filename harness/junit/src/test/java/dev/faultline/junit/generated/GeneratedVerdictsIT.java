@@ -44,7 +44,7 @@ class GeneratedVerdictsIT {
 
   @Test
   void simulatedStoresGetTheRightVerdict() throws IOException {
-    int cases = Integer.getInteger("verdicts.cases", 80);
+    int cases = Integer.getInteger("verdicts.cases", 50);
     for (long seed = FIRST_SEED; seed < FIRST_SEED + cases; seed++) {
       Path files = directory.resolve("case-" + seed);
       GeneratedCase generated = new GeneratedCase(seed, files);

@@ -39,9 +39,8 @@ class GeneratedWeeksIT {
    * In the first week, a fixed bug's run also has the fault of another bug. In the second, a bug
    * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
-   * spreads in runs that also have the violations of another. In the sixth, a lost write shows only
-   * as an impossible order. In the seventh, a crash conceals the replay on the kept build. In the
-   * last, a second bug adds only a third to the violations.
+   * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
+   * replay on the kept build. In the last, a second bug adds only a third to the violations.
    */
   @ParameterizedTest
   @CsvSource({
@@ -50,7 +49,6 @@ class GeneratedWeeksIT {
     "20007, FINDING_OF_A_BUG",
     "20029, FINDING_OF_A_BUG",
     "23019, FINDING_OF_A_BUG",
-    "35116, FINDING_OF_A_BUG",
     "36029, QUIET_NIGHT",
     "36027, QUIET_NIGHT"
   })
