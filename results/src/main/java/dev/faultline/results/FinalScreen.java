@@ -297,10 +297,9 @@ final class FinalScreen {
                     .formatted(
                         NumberText.count(rate.achieved()), NumberText.count(rate.planned()))));
     Long recovery = run.measurements().recoveryNanos();
-    String since = run.faults().isEmpty() ? "the main phase" : "all faults were healed";
     screen.text(
         "recovery",
-        recovery == null ? "not observed" : Times.duration(recovery) + " after " + since);
+        recovery == null ? "not observed" : Times.duration(recovery) + " after the main phase");
     StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)

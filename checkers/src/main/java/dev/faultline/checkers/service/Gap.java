@@ -36,6 +36,9 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
+  /** The part of that in which a node refused a key that it had served last. */
+  int evidenceOfOwnKeys;
+
   /** For how long sending a request was in vain, after its node had recovered from any fault. */
   long lostNanos;
 

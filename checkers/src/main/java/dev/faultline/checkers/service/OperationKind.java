@@ -53,9 +53,9 @@ final class OperationKind {
     this.allKinds = allKinds;
   }
 
-  /** Returns how often requests of any kind fail through {@code node}. Shedding hits all kinds. */
-  double commonFailureRate(String node) {
-    return Objects.requireNonNullElse(anyKind, this).node(node).sampledFailureRate();
+  /** Returns all requests through the node of {@code gap}. Load shedding hits all kinds. */
+  Subject anyKindThrough(Gap gap) {
+    return Objects.requireNonNullElse(anyKind, this).node(gap.lastFailure().node());
   }
 
   /** Returns how often a failure follows a success. Of all kinds, the worst one counts. */
@@ -94,11 +94,12 @@ final class OperationKind {
     return trait.scope() != Scope.SHARD || !sharding.mayDivide(trait);
   }
 
-  void succeeded(Attempt success, List<Trait> traits) {
+  void succeeded(Attempt success, List<Trait> traits, boolean isOfOwnKey) {
     Subject node = node(success.node());
-    node.succeeded(success);
-    cluster.succeeded(success);
-    argumentsWith(traits).forEach(argument -> argument.succeeded(success));
+    node.succeeded(success, isOfOwnKey);
+    cluster.succeeded(success, isOfOwnKey);
+    argumentsWith(traits).forEach(argument -> argument.succeeded(success, isOfOwnKey));
+    sharding.succeeded(success.node(), traits);
     all.successes++;
     all.gap = node.streak >= RELIABLE_STREAK ? null : all.gap;
     successesInGap = all.gap == null ? 0 : successesInGap + 1;

@@ -30,10 +30,11 @@ public final class Outages {
   static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Prefers a kind to all requests, a node to its keys, and a key to a pair of arguments. */
+  /** Prefers a node to its keys, a kind to all requests, and a key to a pair of arguments. */
   private static final Comparator<Gap> MOST_TELLING_FIRST =
-      Comparator.comparing((Gap gap) -> gap.subject.kind.isAnyKind())
-          .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : Integer.MIN_VALUE);
+      Comparator.comparing((Gap gap) -> gap.subject.isArgument())
+          .thenComparing(gap -> gap.subject.kind.isAnyKind())
+          .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : 0);
 
   /** A period with a disturbance that is not a planned fault. */
   private record Period(long fromNanos, long untilNanos) {}
@@ -127,7 +128,9 @@ public final class Outages {
   private static double chanceOf(Gap gap) {
     return gap.subject.isArgument()
         ? Gap.probabilityOf(List.of(gap))
-        : StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence);
+        : Math.min(
+            StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence),
+            StrictMath.pow(gap.subject.failureRateOfOwnKeys(gap), gap.evidenceOfOwnKeys));
   }
 
   long unexcusedNanos(Gap gap) {

@@ -158,7 +158,7 @@ public final class ServiceRule {
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
-        "from %s, %s %s for %s%s with no fault active; %s failed, such as on %s with %s%s"
+        "from %s, %s %s for %s%s, which no fault excuses; %s failed, such as on %s with %s%s"
             .formatted(
                 Times.instant(series.getLast().startNanos),
                 gap.describeAmong(others),

@@ -149,14 +149,18 @@ public final class ServiceView {
       failed(kind, attempt);
     } else {
       List<Trait> traits = trackedTraits(attempt);
-      anyKind.succeeded(attempt, traits);
+      boolean isOfOwnKey = isOfOwnKey(attempt);
+      anyKind.succeeded(attempt, traits, isOfOwnKey);
       if (!attempt.isFailedComparison()) {
-        kind.succeeded(attempt, traits);
-        kind.sharding.succeeded(attempt.node(), traits);
+        kind.succeeded(attempt, traits, isOfOwnKey);
         succeeded(kind, attempt);
       }
     }
     waits.add(attempt);
+  }
+
+  private boolean isOfOwnKey(Attempt attempt) {
+    return anyKind.sharding.wasLastServedBy(attempt.node(), attempt.keyTraits());
   }
 
   /** Arguments are tracked only after a relapse, so most runs need not format them. */
@@ -218,6 +222,7 @@ public final class ServiceView {
     kind.servingNodes.failed(failure);
     List<String> description = failure.describe();
     kind.sharding.failed(failure.node(), traits, /* isRelapse= */ blamesArguments);
+    anyKind.sharding.failed(failure.node(), traits, /* isRelapse= */ false);
     Gap nodeGap = isOfOtherShard ? null : node.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced = sharded.isEmpty() && kind.hasEnoughNodesSince(nodeGap.startNanos);
@@ -269,6 +274,7 @@ public final class ServiceView {
   private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
     long servedNanos = servedByAccess.getOrDefault(accessOf(failure), NEVER);
     gap.addEvidence(failure, lastDisturbedNanos, servedNanos > lastDisturbedNanos, isExcused);
+    gap.evidenceOfOwnKeys += isOfOwnKey(failure) ? 1 : 0;
     if (!isExcused) {
       outages.add(gap);
     }

@@ -14,9 +14,6 @@ final class Subject {
     SHARD
   }
 
-  /** Only so many failures of each gap count towards the usual rate, so that outages do not. */
-  private static final int MAX_SAMPLED_FAILURES = 15;
-
   final OperationKind kind;
   final Scope scope;
 
@@ -40,8 +37,10 @@ final class Subject {
   /** Like {@link #lastSuccessNanos}, but without late answers, which may come from a backlog. */
   private long servedNanos;
 
-  private long sampledFailures;
-  private long sampledSuccesses;
+  final UsualFailures usual = new UsualFailures();
+
+  /** Counts only requests for keys that their node served last. Sharding refuses none of them. */
+  final UsualFailures usualOfOwnKeys = new UsualFailures();
 
   Subject(OperationKind kind, Trait trait, long servedNanos) {
     this.kind = kind;
@@ -54,10 +53,9 @@ final class Subject {
     return scope != Scope.KIND && scope != Scope.NODE;
   }
 
-  void succeeded(Attempt success) {
-    int failures = gap == null || successes == 0 ? 0 : gap.evidence;
-    sampledFailures += Math.min(failures, MAX_SAMPLED_FAILURES);
-    sampledSuccesses += failures < MAX_SAMPLED_FAILURES ? 1 : 0;
+  void succeeded(Attempt success, boolean isOfOwnKey) {
+    usual.add(gap == null || successes == 0 ? 0 : gap.evidence, true);
+    usualOfOwnKeys.add(gap == null ? 0 : gap.evidenceOfOwnKeys, isOfOwnKey);
     successes++;
     lastServer = success.node();
     streak++;
@@ -86,10 +84,11 @@ final class Subject {
   double failureRateOutside(Gap excluded) {
     return isArgument()
         ? kind.relapseRate(excluded.evidence)
-        : Math.max(sampledFailureRate(), kind.commonFailureRate(excluded.lastFailure().node()));
+        : Math.max(usual.rate(), kind.anyKindThrough(excluded).usual.rate());
   }
 
-  double sampledFailureRate() {
-    return (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + 2);
+  /** Like {@link #failureRateOutside}, but for keys that their node served last. */
+  double failureRateOfOwnKeys(Gap excluded) {
+    return Math.max(usualOfOwnKeys.rate(), kind.anyKindThrough(excluded).usualOfOwnKeys.rate());
   }
 }

@@ -2,6 +2,7 @@ package dev.faultline.checkers.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.Property;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -243,6 +244,41 @@ class GeneratedOutagesTest {
           .allSatisfy(
               each -> assertThat(each.detail()).containsPattern("n2 with http-500|" + keysOfN2));
     }
+  }
+
+  /**
+   * Each of three nodes serves one key in three, and refuses the others. At 20 requests per second,
+   * n2 may refuse everything for ten seconds. Shards may instead move, or the nodes shed load.
+   */
+  @ParameterizedTest
+  @CsvSource({"true, false, 0", "false, false, 0", "false, true, 0", "false, false, 0.6"})
+  void refusalsOfOtherShardsAreNotTheUsualFailuresOfANode(
+      boolean hasOutage, boolean moves, double shedding) {
+    List<String> wrong = new ArrayList<>();
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 20_000; now += 50) {
+        int node = random.nextInt(3);
+        int key = random.nextInt(6);
+        String f = List.of("read", "write", "cas").get(random.nextInt(3));
+        Event call = invocation(now, 0, f, "k" + key, Json.NULL, "n" + node);
+        boolean isRefused =
+            (key + (moves ? now / 7_000 : 0)) % 3 != node
+                || (hasOutage && node == 2 && now > 6_000 && now < 16_000)
+                || random.nextDouble() < shedding;
+        Event end =
+            isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+
+      String detail =
+          ServiceRule.judge(sorted(events)).stream().map(Property::detail).findFirst().orElse("");
+      if (hasOutage ? !detail.contains("on n2") : !detail.isEmpty()) {
+        wrong.add("seed " + seed + ": " + detail);
+      }
+    }
+    assertThat(wrong).isEmpty();
   }
 
   /** No single node has enough failures to rule out chance, but all together have. */

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.FileTree;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,12 @@ class AcceptedBugsIT extends NightlyStoreFixture {
         .contains("new F-4e724c83 Lost or stale data after power-loss");
     assertThat(night("-DSKIPKEY=3 -g", 3, 0)).contains("not seen F-4e724c83");
     assertThat(night("-DWIPE", 4, 1)).contains("worse F-b1d2d202", "violations rose");
+    assertThat(
+            FileTree.names(
+                directory.resolve("results/campaigns/series-state/findings/campaign-nightly")))
+        .as("the accepted build, and the one that the second identifier accepts")
+        .filteredOn(name -> name.startsWith("F-b1d2d202"))
+        .hasSize(2);
   }
 
   /** With few lost writes, a replay may show only a compare-and-set that is wrongly refused. */

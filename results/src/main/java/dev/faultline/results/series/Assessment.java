@@ -36,8 +36,8 @@ public final class Assessment {
 
   /** Assesses a night. {@code accepted} has the reason for each accepted identifier. */
   public Assessment(
-      Ledger earlier, Night night, Observations observations, Map<String, String> accepted) {
-    this.earlier = earlier;
+      Ledger stored, Night night, Observations observations, Map<String, String> accepted) {
+    this.earlier = stored.withAccepted(accepted.keySet());
     this.night = night;
     this.observations = observations;
     this.accepted = accepted;
@@ -184,8 +184,12 @@ public final class Assessment {
   }
 
   private void addPresent(Signature signature, List<Failure> failures) {
+    // If a fixed finding is still accepted when it returns, it must be no worse than before.
     Optional<Entry> known =
-        earlier.unfixed().filter(each -> each.signature().equals(signature)).findFirst();
+        earlier
+            .entry(signature)
+            .filter(
+                each -> !each.fix().retests().showFix() || acceptance(each, failures).isPresent());
     Entry entry = known.orElseGet(() -> newEntry(signature, failures));
     Optional<String> acceptance = acceptance(entry, failures);
     Map<String, Rate> rates = rates(signature, /* countsAmbiguous= */ true);
@@ -200,12 +204,15 @@ public final class Assessment {
     boolean isRebased =
         accepted.containsKey(raiseId) || (increase.isPresent() && acceptance.isEmpty());
     if (accepted.containsKey(raiseId)) {
+      // The state lacks the night that printed this identifier.
       baseline = Baseline.raised(baseline.raises() + 1).plus(rates, failures);
       increase = Optional.empty();
     } else if (increase.isPresent() && acceptance.isEmpty()) {
       // A user who accepts the finding later has seen this rate.
       baseline = Baseline.raised(baseline.raises()).plus(rates, failures);
-    } else if (increase.isEmpty() && (known.isEmpty() || !hasOpenSibling(signature))) {
+    } else if (increase.isPresent()) {
+      baseline = baseline.withWorse(night.build(), rates, failures);
+    } else if (known.isEmpty() || !hasOpenSibling(signature)) {
       baseline = baseline.plus(rates, failures);
     }
     Entry updated = withFailures(entry, baseline, isRebased, failures);
@@ -453,7 +460,7 @@ public final class Assessment {
                 entry.fix().badBuilds().contains(night.build())
                     ? "this build has had it before"
                     : retests.conclusion());
-    if (wasTested || !isAccepted) {
+    if (wasTested || !isAccepted || retests.showFix()) {
       String reason =
           "last bad %s; %s%s%s"
               .formatted(

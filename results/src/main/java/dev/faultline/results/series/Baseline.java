@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How often a finding occurred in its first nights. Later nights are not added, because a slow
@@ -16,14 +17,19 @@ import java.util.TreeMap;
  * @param rates by {@linkplain Failure#stratum stratum}
  * @param raises how often users have accepted a higher rate
  * @param shares by stratum, the highest {@linkplain Extent#share share} of violations in a run
+ * @param worse the latest state that was reported as worse, and that users have not accepted yet
  */
 record Baseline(
     Map<String, Rate> rates,
     int nights,
     int raises,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        Map<String, Double> shares) {
-  static final Baseline NONE = new Baseline(Map.of(), 0, 0, Map.of());
+        Map<String, Double> shares,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Worse worse) {
+  /** The build of one night, and the baseline that begins with that night. */
+  record Worse(String build, Baseline baseline) {}
+
+  static final Baseline NONE = raised(0);
   private static final int MAX_NIGHTS = 7;
 
   /** One night in a thousand exceeds this many standard deviations by chance. */
@@ -48,12 +54,18 @@ record Baseline(
         .filter(each -> nights < MAX_NIGHTS || !shares.containsKey(each.stratum()))
         .forEach(each -> highest.merge(each.stratum(), each.extent().share(), Math::max));
     highest.keySet().retainAll(all.keySet());
-    return new Baseline(all, nights + 1, raises, highest);
+    return new Baseline(all, nights + 1, raises, highest, worse);
   }
 
   /** Returns an empty baseline, after users have accepted a worse state this many {@code times}. */
   static Baseline raised(int times) {
-    return new Baseline(Map.of(), 0, times, Map.of());
+    return new Baseline(Map.of(), 0, times, Map.of(), null);
+  }
+
+  /** Remembers the night that {@link #raiseId} is to accept. */
+  Baseline withWorse(String build, Map<String, Rate> tonight, List<Failure> failures) {
+    Worse latest = new Worse(build, raised(raises + 1).plus(tonight, failures));
+    return new Baseline(rates, nights, raises, shares, latest);
   }
 
   /** Returns the identifier that accepts the next higher rate of a finding. */

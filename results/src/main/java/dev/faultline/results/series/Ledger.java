@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,11 +75,42 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       return Math.max(0, Math.round(MISSED_FAILURES / before.getLast().fraction()) - passed);
     }
 
+    /** Returns what it becomes once users accept the state that was last reported as worse. */
+    public Optional<Entry> raised() {
+      return Optional.ofNullable(baseline.worse())
+          .map(worse ->
+              new Entry(
+                  signature,
+                  lastGood,
+                  firstBad,
+                  lastBad,
+                  rates,
+                  worse.baseline(),
+                  new FixEvidence(fix.badBuilds(), FixEvidence.Retests.NONE),
+                  needsOwnId,
+                  isReplayed,
+                  keptBuild == null ? null : worse.build(),
+                  samples));
+    }
+
     /** Returns the name of the run that the state keeps with it, if it has one. */
     public Optional<String> keptRun() {
       return Optional.ofNullable(keptBuild)
           .map(build -> signature.id() + "-" + build.replaceAll("\\W", ""));
     }
+  }
+
+  /** Applies the acceptances of worse states. They cover what was reported, not later builds. */
+  public Ledger withAccepted(Set<String> acceptedIds) {
+    return new Ledger(
+        nights,
+        configurations,
+        entries.stream()
+            .map(each ->
+                each.raised()
+                    .filter(_ -> acceptedIds.contains(each.baseline.raiseId(each.signature)))
+                    .orElse(each))
+            .toList());
   }
 
   public Stream<Entry> unfixed() {

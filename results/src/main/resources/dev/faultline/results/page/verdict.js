@@ -63,7 +63,7 @@ function realTest() {
       fact(`${effective} of ${story.faults.length}`, `faults took effect${missing.length ? `; no effect from ${listed(missing)}` : ""}`, missing.length > 0),
       fact(count(met), story.checks.some(check => check.checker === "commands") ? "test commands ran during a fault" : `operations ran during a fault${met ? `; ${percent(answered / met)} got a response` : ""}`, effective > 0 && !answered),
       run.leaderChanges !== null && fact(count(run.leaderChanges), run.leaderChanges === 1 ? "leader change" : "leader changes"),
-      fact(run.recoveryNanos === null ? "not observed" : lasting(run.recoveryNanos / 1e3), "recovery time after all faults were healed", run.recoveryNanos === null && run.faults.length > 0),
+      fact(run.recoveryNanos === null ? "not observed" : lasting(run.recoveryNanos / 1e3), "recovery time after the main phase", run.recoveryNanos === null && run.faults.length > 0),
       rate && fact(`${count(rate.achieved)}/s`, rate.achieved < rate.planned * .9 ? `request rate instead of ${count(rate.planned)}/s: clients were waiting for responses` : "request rate, as configured"),
       fact(late ? lasting(late) : "none", late ? "maximum scheduling lag in Faultline" : "scheduling lag in Faultline", late >= 1e6)));
 }

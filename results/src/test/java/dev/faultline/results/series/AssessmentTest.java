@@ -185,7 +185,36 @@ class AssessmentTest {
     acceptAll();
     runs(5, 5, "kill", LOST);
     assertThat(endNight("c")).containsExactly(Status.ACCEPTED);
-    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("c");
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("b");
+  }
+
+  @Test
+  void acceptingAHigherRateDoesNotAcceptThatOfTheNextBuild() {
+    runs(6, 200, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(50, 200, "kill", LOST);
+    assertThat(endNight("b")).containsExactly(Status.WORSE);
+    acceptAll();
+
+    runs(190, 200, "kill", LOST);
+    assertThat(endNight("c")).containsExactly(Status.WORSE);
+    assertThat(accepted).doesNotContainKey(findings.getFirst().acceptingId());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, ACCEPTED", "35, WORSE"})
+  void aFixedFindingThatIsStillAcceptedReturnsWithItsBaseline(int failing, Status expected) {
+    runs(6, 40, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(0, 5, "pause");
+    tonight.addRetests(findings.getFirst().signature(), new Retests(FixProgress.NONE, true, ""), 1);
+    assertThat(endNight("b")).containsExactly(Status.FIXED);
+
+    runs(failing, 40, "kill", LOST);
+    assertThat(endNight("c")).containsExactly(expected);
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("a");
   }
 
   @Test

@@ -62,7 +62,7 @@ final class Series {
     this.observed = observed;
     this.accepted = accepted;
     this.shard = shard;
-    this.earlier = state.ledger().orElse(Ledger.EMPTY);
+    this.earlier = state.ledger().orElse(Ledger.EMPTY).withAccepted(accepted.keySet());
   }
 
   /** Returns the part of this night that a hunt in {@code subdirectory} makes. */
@@ -90,7 +90,7 @@ final class Series {
 
   /** Replaces a missing state with a ledger rebuilt from earlier results. */
   void assume(Ledger rebuilt) {
-    earlier = rebuilt;
+    earlier = rebuilt.withAccepted(accepted.keySet());
   }
 
   Set<String> acceptedIds() {
@@ -169,6 +169,8 @@ final class Series {
     Optional<Path> copy =
         ledger
             .entry(finding.signature())
+            .map(it ->
+                it.raised().filter(worse -> night.build().equals(worse.keptBuild())).orElse(it))
             .flatMap(state::placeFor)
             .filter(it -> !KeptFinding.isIn(it));
     boolean isOffered = isEnd && finding.status().isOpen();

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.hunt.SearchProgress;
@@ -26,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The state that a nightly hunt or campaign keeps between nights: its findings, a run of each, and
@@ -140,7 +140,10 @@ final class SeriesState {
         currentFile(out), new Stored(VERSION, night, ledger, searches, List.copyOf(executed)));
     Set<String> needed = new TreeSet<>();
     for (Ledger.Entry each :
-        Iterables.concat(ledger.entries(), ledger().orElse(ledger).entries())) {
+        Stream.of(ledger, ledger().orElse(ledger))
+            .flatMap(it -> it.entries().stream())
+            .flatMap(it -> Stream.concat(Stream.of(it), it.raised().stream()))
+            .toList()) {
       each.keptRun().ifPresent(needed::add);
       Optional<Path> run = keptRun(each).filter(_ -> !source.equals(out));
       if (run.isPresent()) {
