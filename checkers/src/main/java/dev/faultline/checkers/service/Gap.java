@@ -36,7 +36,7 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
-  /** The part of that in which a node refused a key that it had served last. */
+  /** The part of that in which a node gave no answer, or refused a key that it served last. */
   int evidenceOfOwnKeys;
 
   /** For how long sending a request was in vain, after its node had recovered from any fault. */
@@ -55,7 +55,7 @@ public final class Gap {
   private Attempt lastEvidence;
 
   /** The last failure on the node that served last. The others may refuse for their own reasons. */
-  private @Nullable Attempt failureOfLastServer;
+  @Nullable Attempt failureOfLastServer;
 
   private long firstEvidenceNanos;
   private long lastSentNanos;

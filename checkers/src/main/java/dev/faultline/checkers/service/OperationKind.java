@@ -118,12 +118,18 @@ final class OperationKind {
     return traits.stream().filter(this::isSharded).toList();
   }
 
-  /** A kind can be too rare to show it, so any kind that several nodes serve will do. */
+  /**
+   * A kind can be too rare to show it, so any kind that several nodes serve will do, or all
+   * together.
+   */
   private boolean isSharded(Trait trait) {
     return trait.scope() != Scope.SHARD
         && sharding.mayDivide(trait)
         && allKinds.stream()
-            .anyMatch(kind -> kind.servingNodes.count() > 1 && kind.sharding.divides(trait));
+            .anyMatch(kind ->
+                kind.servingNodes.count() > 1
+                    && (kind.sharding.divides(trait)
+                        || Objects.requireNonNullElse(anyKind, this).sharding.divides(trait)));
   }
 
   boolean hasReliableNode() {

@@ -30,9 +30,10 @@ public final class Outages {
   static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Prefers a node to its keys, a kind to all requests, and a key to a pair of arguments. */
+  /** Prefers a node to its keys, a longer gap of a node, and a key to a pair of arguments. */
   private static final Comparator<Gap> MOST_TELLING_FIRST =
       Comparator.comparing((Gap gap) -> gap.subject.isArgument())
+          .thenComparingLong(gap -> gap.subject.isArgument() ? 0 : -gap.totalNanos())
           .thenComparing(gap -> gap.subject.kind.isAnyKind())
           .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : 0);
 
@@ -130,7 +131,7 @@ public final class Outages {
         ? Gap.probabilityOf(List.of(gap))
         : Math.min(
             StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence),
-            StrictMath.pow(gap.subject.failureRateOfOwnKeys(gap), gap.evidenceOfOwnKeys));
+            gap.subject.usualOfOwnKeys.probabilityOf(gap.evidenceOfOwnKeys, !gap.isOpen()));
   }
 
   long unexcusedNanos(Gap gap) {

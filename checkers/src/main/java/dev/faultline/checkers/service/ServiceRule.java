@@ -110,7 +110,7 @@ public final class ServiceRule {
             report(
                 List.of(gap),
                 lasting,
-                gap.lastFailure(),
+                Objects.requireNonNullElse(gap.failureOfLastServer, gap.lastFailure()),
                 gap.lastFailure().completedNanos() - gap.startNanos))
         .or(view.hangs()::judge);
   }

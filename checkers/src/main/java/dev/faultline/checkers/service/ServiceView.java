@@ -221,8 +221,9 @@ public final class ServiceView {
 
     kind.servingNodes.failed(failure);
     List<String> description = failure.describe();
-    kind.sharding.failed(failure.node(), traits, /* isRelapse= */ blamesArguments);
-    anyKind.sharding.failed(failure.node(), traits, /* isRelapse= */ false);
+    for (OperationKind each : List.of(kind, anyKind)) {
+      each.sharding.failed(failure.node(), traits, /* isRelapse= */ blamesArguments);
+    }
     Gap nodeGap = isOfOtherShard ? null : node.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced = sharded.isEmpty() && kind.hasEnoughNodesSince(nodeGap.startNanos);
@@ -252,6 +253,9 @@ public final class ServiceView {
       }
       for (Subject argument : each.argumentsWith(traits)) {
         Gap gap = argument.failed(failure, description);
+        if (gap != null && isOfOwnKey(failure)) {
+          gap.failureOfLastServer = failure;
+        }
         if (gap != null && blamesArguments) {
           addEvidence(gap, failure, kind.mayBeMisrouted(gap));
         }
@@ -274,7 +278,7 @@ public final class ServiceView {
   private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
     long servedNanos = servedByAccess.getOrDefault(accessOf(failure), NEVER);
     gap.addEvidence(failure, lastDisturbedNanos, servedNanos > lastDisturbedNanos, isExcused);
-    gap.evidenceOfOwnKeys += isOfOwnKey(failure) ? 1 : 0;
+    gap.evidenceOfOwnKeys += failure.isUnanswered() || isOfOwnKey(failure) ? 1 : 0;
     if (!isExcused) {
       outages.add(gap);
     }

@@ -86,9 +86,4 @@ final class Subject {
         ? kind.relapseRate(excluded.evidence)
         : Math.max(usual.rate(), kind.anyKindThrough(excluded).usual.rate());
   }
-
-  /** Like {@link #failureRateOutside}, but for keys that their node served last. */
-  double failureRateOfOwnKeys(Gap excluded) {
-    return Math.max(usualOfOwnKeys.rate(), kind.anyKindThrough(excluded).usualOfOwnKeys.rate());
-  }
 }

@@ -17,4 +17,17 @@ final class UsualFailures {
   double rate() {
     return (failures + 1.0) / (failures + successes + 2);
   }
+
+  /**
+   * Returns the probability of {@code streak} failures in a row, by Laplace's rule of succession.
+   * If the streak {@code wasAdded}, it is no evidence for itself.
+   */
+  double probabilityOf(int streak, boolean wasAdded) {
+    long others = failures - (wasAdded ? Math.min(streak, MAX_OF_GAP) : 0);
+    double probability = 1;
+    for (int i = 0; i < streak; i++) {
+      probability *= (others + i + 1.0) / (others + successes + i + 2);
+    }
+    return probability;
+  }
 }

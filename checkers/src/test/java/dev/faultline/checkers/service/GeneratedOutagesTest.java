@@ -247,8 +247,8 @@ class GeneratedOutagesTest {
   }
 
   /**
-   * Each of three nodes serves one key in three, and refuses the others. At 20 requests per second,
-   * n2 may refuse everything for ten seconds. Shards may instead move, or the nodes shed load.
+   * Each of three nodes serves one key in three, and refuses the others. n2 gets a tenth of the
+   * requests, and may refuse all for 7.5 seconds. Shards may instead move, or the nodes shed load.
    */
   @ParameterizedTest
   @CsvSource({"true, false, 0", "false, false, 0", "false, true, 0", "false, false, 0.6"})
@@ -258,14 +258,14 @@ class GeneratedOutagesTest {
     for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Event> events = new ArrayList<>();
-      for (int now = 0; now < 20_000; now += 50) {
-        int node = random.nextInt(3);
+      for (int now = 0; now < 20_000; now += 10) {
+        int node = now % 100 == 0 ? 2 : random.nextInt(2);
         int key = random.nextInt(6);
         String f = List.of("read", "write", "cas").get(random.nextInt(3));
         Event call = invocation(now, 0, f, "k" + key, Json.NULL, "n" + node);
         boolean isRefused =
             (key + (moves ? now / 7_000 : 0)) % 3 != node
-                || (hasOutage && node == 2 && now > 6_000 && now < 16_000)
+                || (hasOutage && node == 2 && now > 8_000 && now < 15_500)
                 || random.nextDouble() < shedding;
         Event end =
             isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.FileTree;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,9 @@ class AcceptedBugsIT extends NightlyStoreFixture {
     assertThat(night("-DSKIPKEY=3 -DNOSYNC", 2, 1))
         .contains("new F-4e724c83 Lost or stale data after power-loss");
     assertThat(night("-DSKIPKEY=3 -g", 3, 0)).contains("not seen F-4e724c83");
+    // The configuration of the kept run is gone.
+    Path file = directory.resolve("nightly.yaml");
+    Files.writeString(file, Files.readString(file) + "workload: write-once\n");
     assertThat(night("-DWIPE", 4, 1)).contains("worse F-b1d2d202", "violations rose");
     assertThat(
             FileTree.names(

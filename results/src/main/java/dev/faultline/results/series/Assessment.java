@@ -211,7 +211,8 @@ public final class Assessment {
       // A user who accepts the finding later has seen this rate.
       baseline = Baseline.raised(baseline.raises()).plus(rates, failures);
     } else if (increase.isPresent()) {
-      baseline = baseline.withWorse(night.build(), rates, failures);
+      baseline =
+          baseline.withWorse(entry.keptBuild() == null ? null : night.build(), rates, failures);
     } else if (known.isEmpty() || !hasOpenSibling(signature)) {
       baseline = baseline.plus(rates, failures);
     }

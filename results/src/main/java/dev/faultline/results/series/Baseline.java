@@ -7,7 +7,9 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param rates by {@linkplain Failure#stratum stratum}
  * @param raises how often users have accepted a higher rate
  * @param shares by stratum, the highest {@linkplain Extent#share share} of violations in a run
- * @param worse the latest state that was reported as worse, and that users have not accepted yet
+ * @param otherLevels the states that users accepted before this one, and any reported as worse
+ *     since
  */
 record Baseline(
     Map<String, Rate> rates,
@@ -25,9 +28,10 @@ record Baseline(
     int raises,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<String, Double> shares,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Worse worse) {
-  /** The build of one night, and the baseline that begins with that night. */
-  record Worse(String build, Baseline baseline) {}
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<Level> otherLevels) {
+  /** A baseline without other levels, and the build that the state keeps for it, if any. */
+  record Level(@Nullable String build, Baseline baseline) {}
 
   static final Baseline NONE = raised(0);
   private static final int MAX_NIGHTS = 7;
@@ -54,18 +58,30 @@ record Baseline(
         .filter(each -> nights < MAX_NIGHTS || !shares.containsKey(each.stratum()))
         .forEach(each -> highest.merge(each.stratum(), each.extent().share(), Math::max));
     highest.keySet().retainAll(all.keySet());
-    return new Baseline(all, nights + 1, raises, highest, worse);
+    return new Baseline(all, nights + 1, raises, highest, otherLevels);
   }
 
   /** Returns an empty baseline, after users have accepted a worse state this many {@code times}. */
   static Baseline raised(int times) {
-    return new Baseline(Map.of(), 0, times, Map.of(), null);
+    return new Baseline(Map.of(), 0, times, Map.of(), List.of());
   }
 
   /** Remembers the night that {@link #raiseId} is to accept. */
-  Baseline withWorse(String build, Map<String, Rate> tonight, List<Failure> failures) {
-    Worse latest = new Worse(build, raised(raises + 1).plus(tonight, failures));
-    return new Baseline(rates, nights, raises, shares, latest);
+  Baseline withWorse(@Nullable String build, Map<String, Rate> tonight, List<Failure> failures) {
+    return with(
+        Stream.concat(
+                otherLevels.stream().filter(each -> each.baseline.raises < raises),
+                Stream.of(new Level(build, raised(raises + 1).plus(tonight, failures))))
+            .toList());
+  }
+
+  Baseline with(List<Level> others) {
+    return new Baseline(rates, nights, raises, shares, others);
+  }
+
+  /** Returns whether users accept this level. The lowest needs only the finding's identifier. */
+  boolean isAccepted(Signature finding, Set<String> acceptedIds) {
+    return raises == 0 || acceptedIds.contains(raised(raises - 1).raiseId(finding));
   }
 
   /** Returns the identifier that accepts the next higher rate of a finding. */

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.results.series.Baseline.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -75,22 +78,40 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       return Math.max(0, Math.round(MISSED_FAILURES / before.getLast().fraction()) - passed);
     }
 
-    /** Returns what it becomes once users accept the state that was last reported as worse. */
-    public Optional<Entry> raised() {
-      return Optional.ofNullable(baseline.worse())
-          .map(worse ->
-              new Entry(
-                  signature,
-                  lastGood,
-                  firstBad,
-                  lastBad,
-                  rates,
-                  worse.baseline(),
-                  new FixEvidence(fix.badBuilds(), FixEvidence.Retests.NONE),
-                  needsOwnId,
-                  isReplayed,
-                  keptBuild == null ? null : worse.build(),
-                  samples));
+    /** Returns what it is at each level that users may accept, beginning with itself. */
+    public Stream<Entry> levels() {
+      return Stream.concat(Stream.of(this), baseline.otherLevels().stream().map(this::at));
+    }
+
+    private Entry at(Level level) {
+      List<Level> others = new ArrayList<>(baseline.otherLevels());
+      others.set(others.indexOf(level), new Level(keptBuild, baseline.with(List.of())));
+      // Retests are measured against the kept build.
+      FixEvidence evidence =
+          fix.retests().showFix()
+              ? fix
+              : new FixEvidence(fix.badBuilds(), FixEvidence.Retests.NONE);
+      return new Entry(
+          signature,
+          lastGood,
+          firstBad,
+          lastBad,
+          rates,
+          level.baseline().with(others),
+          evidence,
+          needsOwnId,
+          isReplayed,
+          level.build(),
+          samples);
+    }
+
+    private Entry atAcceptedLevel(Set<String> acceptedIds) {
+      List<Entry> all =
+          levels().sorted(Comparator.comparingInt(each -> each.baseline.raises())).toList();
+      return all.reversed().stream()
+          .filter(each -> each.baseline.isAccepted(signature, acceptedIds))
+          .findFirst()
+          .orElse(all.getFirst());
     }
 
     /** Returns the name of the run that the state keeps with it, if it has one. */
@@ -100,17 +121,12 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
     }
   }
 
-  /** Applies the acceptances of worse states. They cover what was reported, not later builds. */
+  /** Moves each finding to the worst state that was reported, and that users now accept. */
   public Ledger withAccepted(Set<String> acceptedIds) {
     return new Ledger(
         nights,
         configurations,
-        entries.stream()
-            .map(each ->
-                each.raised()
-                    .filter(_ -> acceptedIds.contains(each.baseline.raiseId(each.signature)))
-                    .orElse(each))
-            .toList());
+        entries.stream().map(each -> each.atAcceptedLevel(acceptedIds)).toList());
   }
 
   public Stream<Entry> unfixed() {

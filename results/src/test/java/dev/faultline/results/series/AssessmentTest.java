@@ -202,6 +202,25 @@ class AssessmentTest {
     assertThat(accepted).doesNotContainKey(findings.getFirst().acceptingId());
   }
 
+  @Test
+  void removingTheIdentifierOfAWorseStateRestoresTheFormerOne() {
+    runs(6, 40, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(35, 40, "kill", LOST);
+    endNight("b");
+    String raiseId = findings.getFirst().acceptingId();
+    acceptAll();
+    runs(35, 40, "kill", LOST);
+    assertThat(endNight("c")).containsExactly(Status.ACCEPTED);
+
+    accepted.remove(raiseId);
+    runs(35, 40, "kill", LOST);
+    assertThat(endNight("d")).containsExactly(Status.WORSE);
+    assertThat(findings.getFirst().acceptingId()).isEqualTo(raiseId);
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("a");
+  }
+
   @ParameterizedTest
   @CsvSource({"6, ACCEPTED", "35, WORSE"})
   void aFixedFindingThatIsStillAcceptedReturnsWithItsBaseline(int failing, Status expected) {

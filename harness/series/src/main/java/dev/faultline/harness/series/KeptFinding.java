@@ -91,12 +91,10 @@ record KeptFinding(StoredFinding run, Reproducer reproducer, boolean hasBuild) {
    * two runs are of different programs.
    */
   Optional<UnaryOperator<Candidate>> buildFor(Failure failure, Configurations tonight) {
-    if (!hasBuild || !tonight.has(reproducer)) {
-      return Optional.empty();
-    }
-    GivenOptions own = tonight.optionsOf(reproducer);
     GivenOptions other = tonight.optionsOf(failure.reproducer());
-    if (!BUILD_KEYS.stream().allMatch(key -> own.text(key).equals(other.text(key)))) {
+    // If its configuration is gone, the one in which the finding occurs now has succeeded it.
+    GivenOptions own = tonight.has(reproducer) ? tonight.optionsOf(reproducer) : other;
+    if (!hasBuild || !BUILD_KEYS.stream().allMatch(key -> own.text(key).equals(other.text(key)))) {
       return Optional.empty();
     }
     GivenOptions old = run.candidate().options();

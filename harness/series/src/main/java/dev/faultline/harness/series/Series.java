@@ -170,7 +170,10 @@ final class Series {
         ledger
             .entry(finding.signature())
             .map(it ->
-                it.raised().filter(worse -> night.build().equals(worse.keptBuild())).orElse(it))
+                it.levels()
+                    .filter(level -> night.build().equals(level.keptBuild()))
+                    .findFirst()
+                    .orElse(it))
             .flatMap(state::placeFor)
             .filter(it -> !KeptFinding.isIn(it));
     boolean isOffered = isEnd && finding.status().isOpen();

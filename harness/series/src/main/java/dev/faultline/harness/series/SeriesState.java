@@ -142,7 +142,7 @@ final class SeriesState {
     for (Ledger.Entry each :
         Stream.of(ledger, ledger().orElse(ledger))
             .flatMap(it -> it.entries().stream())
-            .flatMap(it -> Stream.concat(Stream.of(it), it.raised().stream()))
+            .flatMap(Ledger.Entry::levels)
             .toList()) {
       each.keptRun().ifPresent(needed::add);
       Optional<Path> run = keptRun(each).filter(_ -> !source.equals(out));
