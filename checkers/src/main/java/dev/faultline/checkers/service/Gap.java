@@ -49,6 +49,7 @@ public final class Gap {
   final long servedNanos;
 
   private final Set<String> sharedTraits;
+  private boolean hasSeveralKinds;
   private Attempt lastFailure;
 
   /** The last failure that counted as {@link #evidence}; until there is one, the first failure. */
@@ -77,6 +78,7 @@ public final class Gap {
     failureOfLastServer = failure.node().equals(subject.lastServer) ? failure : failureOfLastServer;
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(traits);
+    hasSeveralKinds |= !failure.kind().equals(lastFailure.kind());
     lastFailure = failure.invokedNanos() >= lastFailure.invokedNanos() ? failure : lastFailure;
   }
 
@@ -201,9 +203,10 @@ public final class Gap {
         .filter(this::isSameOrPeer)
         .forEach(other -> traits.retainAll(other.sharedTraits));
     // A follow-up repeats a single request, so its key is no cause of the failures of a whole kind.
+    String kind = hasSeveralKinds ? subject.kind.name : lastFailure.kind();
     return subject.scope == Subject.Scope.KIND
-        ? subject.kind.name
-        : (subject.kind.name + " " + String.join(" ", traits)).strip();
+        ? kind
+        : (kind + " " + String.join(" ", traits)).strip();
   }
 
   /** Names the traits that all its failures share, as in "write of k1 with value=5 through n1". */
