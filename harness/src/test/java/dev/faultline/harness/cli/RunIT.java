@@ -128,7 +128,7 @@ class RunIT {
     try {
       await().atMost(PATIENCE).until(() -> historySize() > 20_000);
       nodes = harness.descendants().toList();
-      assertThat(nodes).as("the nodes and the watchdog").hasSize(4);
+      assertThat(nodes).as("the nodes and the watchdog").hasSizeGreaterThanOrEqualTo(4);
     } finally {
       harness.destroyForcibly().waitFor();
     }

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Removes the resources that killed harness processes left behind.
@@ -78,12 +79,15 @@ public final class OrphanSweeper {
         pending(Files.readAllLines(ledger)).stream()
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
-    if (lines.isEmpty() || lines.stream().anyMatch(OrphanSweeper::isLivingOwner)) {
+    if (lines.isEmpty() || hasOwner(lines, ProcessTable::isAlive)) {
       return;
     }
     boolean isWritable = Files.isWritable(ledger);
     try (FileChannel channel = FileChannel.open(ledger, isWritable ? WRITE : READ)) {
-      if (tryLock(channel, /* shared= */ !isWritable) && Files.exists(ledger)) {
+      // An owner that is stuck on its own mount keeps the lock until the sweep aborts the mount.
+      boolean maySweep =
+          hasOwner(lines, ProcessTable::isStuck) || tryLock(channel, /* shared= */ !isWritable);
+      if (maySweep && Files.exists(ledger)) {
         removeResources(ledger, lines, removed, failures);
       }
     }
@@ -142,9 +146,10 @@ public final class OrphanSweeper {
     return pending;
   }
 
-  private static boolean isLivingOwner(List<String> line) {
-    return line.getFirst().equals(OWNER_LINE_KIND)
-        && ProcessTable.isAlive(line.subList(1, line.size()));
+  private static boolean hasOwner(List<List<String>> lines, Predicate<List<String>> state) {
+    return lines.stream()
+        .anyMatch(line ->
+            line.getFirst().equals(OWNER_LINE_KIND) && state.test(line.subList(1, line.size())));
   }
 
   /** Removes one kind of resource that a dead harness left behind. */

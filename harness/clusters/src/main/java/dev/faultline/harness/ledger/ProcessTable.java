@@ -31,11 +31,12 @@ public final class ProcessTable {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   /**
-   * Indexes of the state and start time in {@code /proc/PID/stat}, counted from the field after the
-   * command name. See proc(5).
+   * Indexes of the state, thread count and start time in {@code /proc/PID/stat}, counted from the
+   * field after the command name. See proc(5).
    */
   private static final int STATE_FIELD = 0;
 
+  private static final int THREADS_FIELD = 17;
   private static final int START_TICKS_FIELD = 19;
 
   private ProcessTable() {}
@@ -66,6 +67,18 @@ public final class ProcessTable {
   /** Returns whether process {@code pid} has exited. A zombie counts as exited. */
   public static boolean hasExited(long pid) {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty() || isZombie(pid);
+  }
+
+  /**
+   * Returns whether the process with these {@code fields}, as for {@link #isAlive}, was killed but
+   * still holds its files, because one of its threads is blocked in the kernel.
+   */
+  static boolean isStuck(List<String> fields) {
+    return fields.size() >= 2
+        && stat(Path.of("/proc", fields.get(0)))
+            .filter(stat -> "Z".equals(stat[STATE_FIELD]) && !"1".equals(stat[THREADS_FIELD]))
+            .filter(stat -> fields.get(1).startsWith(stat[START_TICKS_FIELD] + BOOT_ID_SEPARATOR))
+            .isPresent();
   }
 
   private static boolean isZombie(long pid) {

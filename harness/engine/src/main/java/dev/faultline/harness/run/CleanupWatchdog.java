@@ -18,7 +18,20 @@ import java.util.Optional;
  */
 final class CleanupWatchdog implements AutoCloseable {
 
-  private static final String SCRIPT = "read -r line; exec \"$@\"";
+  /**
+   * A thread that awaits an answer from one of this JVM's own FUSE mounts cannot be killed, and
+   * keeps the pipe open until the mount is aborted. The JVM is a zombie meanwhile.
+   */
+  private static final String SCRIPT =
+      """
+      if command -v timeout; then
+        until timeout 3 cat || grep -qs '^State:.Z' /proc/$PPID/status; do :; done
+      else
+        read -r line
+      fi
+      exec "$@"
+      """;
+
   private static final long POLL_INTERVAL_MILLIS = 50;
   private static final int MAX_POLLS = 1_200;
 
