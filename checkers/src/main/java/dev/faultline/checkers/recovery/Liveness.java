@@ -9,6 +9,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.migration.EarlierConclusions;
+import dev.faultline.checkers.service.ShardedBy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,7 +39,8 @@ public final class Liveness {
 
   private static final List<Class<?>> FACTS =
       Stream.concat(
-              Stream.of(WaitFact.class.getClasses()), Stream.of(CatchUp.class, MemberLists.class))
+              Stream.of(WaitFact.class.getClasses()),
+              Stream.of(CatchUp.class, MemberLists.class, ShardedBy.class))
           .filter(Fact.class::isAssignableFrom)
           .toList();
 

@@ -7,6 +7,7 @@ import dev.faultline.checkers.recovery.WaitFact.NodeProbes;
 import dev.faultline.checkers.recovery.WaitFact.Probes;
 import dev.faultline.checkers.recovery.WaitFact.Stage;
 import dev.faultline.checkers.service.ClientErrors;
+import dev.faultline.checkers.service.ShardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -50,8 +51,7 @@ public final class RecoveryView {
   /** The error code with which each of the others refused it then. */
   private final Map<String, String> probeRefusals = new HashMap<>();
 
-  /** The nodes that accept writes, but give that error too. The probe is of another shard. */
-  private final Set<String> otherShards = new HashSet<>();
+  private boolean isSharded;
 
   /** When each node first gave each level of service to the workload's clients after healing. */
   private final Map<Service, Long> servedNanos = new LinkedHashMap<>();
@@ -93,9 +93,6 @@ public final class RecoveryView {
   void add(long nowNanos, long invokedNanos, Declared operation, Reply reply) {
     if (healedNanos == Long.MAX_VALUE) {
       baseline.observe(nowNanos, invokedNanos, operation, reply);
-      if (isUsualRefusal(reply) && baseline.servedAt(reply.node(), ServiceLevel.WRITES)) {
-        otherShards.add(reply.node());
-      }
     } else if (invokedNanos >= healedNanos) {
       servedNanos.putIfAbsent(new Service(reply.node(), reply.levelShown(operation)), nowNanos);
       driverErrors.observe(nowNanos, reply, operation.isReadOnly());
@@ -108,11 +105,6 @@ public final class RecoveryView {
     }
   }
 
-  private boolean isUsualRefusal(Reply reply) {
-    return !probeWorksOn.contains(reply.node())
-        && reply.code().equals(probeRefusals.get(reply.node()));
-  }
-
   void add(long now, Fact fact) {
     switch (fact) {
       case WaitFact.BaselineBegan(List<String> all, boolean passedHealthCheck) -> {
@@ -120,6 +112,7 @@ public final class RecoveryView {
         baseline = new ServiceBaseline(all.size());
         baseline.observe(passedHealthCheck ? all : List.of(), ServiceLevel.READS);
       }
+      case ShardedBy _ -> isSharded = true;
       case WaitFact.BaselineProbes(Probes probes) -> {
         observe(now, probes);
         List<String> serving = nodesOf(probes, Reply::isOk);
@@ -238,14 +231,28 @@ public final class RecoveryView {
         List<String> lacking = undamaged(nodesBelow(level, probes));
         List<String> regressed =
             lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
-        Excuse neverServed =
-            Excuse.Kind.NEVER_SERVED.because(
-                "no such operation succeeded earlier in the run either");
-        return describe(regressed.isEmpty() ? lacking : regressed, probes.rounds())
-            .map(each -> baseline.count(level) == 0 ? each.with(Optional.of(neverServed)) : each);
+        List<String> failed = regressed.isEmpty() ? lacking : regressed;
+        Optional<Excuse> excuse = neverServed(level, failed, probes.rounds().getFirst());
+        return describe(failed, probes.rounds())
+            .map(each -> excuse.isPresent() ? each.with(excuse) : each);
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<Excuse> neverServed(ServiceLevel level, List<String> failed, Probes probes) {
+    if (baseline.count(level) == 0) {
+      return Optional.of(
+          Excuse.Kind.NEVER_SERVED.because(
+              "no such operation succeeded earlier in the run either"));
+    }
+    List<String> unchanged =
+        nodesOf(probes, each -> each.code().equals(probeRefusals.get(each.node())));
+    return unchanged.containsAll(failed) && probes.replies().stream().anyMatch(Reply::isOk)
+        ? Optional.of(
+            Excuse.Kind.NEVER_SERVED.because(
+                "that probe was refused at the start too; if another node holds its key, declare 'sharded-by' in the system file"))
+        : Optional.empty();
   }
 
   private boolean tooFewServe(ServiceLevel level, NodeProbes probes) {
@@ -263,9 +270,8 @@ public final class RecoveryView {
     List<String> below = new ArrayList<>(nodes);
     for (Probes round : probes.rounds()) {
       below.removeAll(nodesOf(round, each -> each.levelShown(round.operation()).isAtLeast(level)));
-      if (round.replies().stream().anyMatch(Reply::isOk)) {
-        below.removeAll(
-            nodesOf(round, each -> otherShards.contains(each.node()) && isUsualRefusal(each)));
+      if (isSharded && round.replies().stream().anyMatch(Reply::isOk)) {
+        below.removeAll(nodesOf(round, each -> probeRefusals.containsValue(each.code())));
       }
     }
     // A probe that never worked on a node proves nothing. The workload's operations do.

@@ -123,7 +123,20 @@ public record Attempt(
   }
 
   List<Trait> keyTraits() {
-    return keys().stream().map(key -> new Trait(Scope.KEY, "key", "of " + key)).toList();
+    return traitsOf(keys());
+  }
+
+  private static List<Trait> traitsOf(List<String> keys) {
+    return keys.stream().map(key -> new Trait(Scope.KEY, ShardedBy.KEY, "of " + key)).toList();
+  }
+
+  /**
+   * Returns the keys that it reads or writes and the arguments, if they have one of these names.
+   */
+  List<Trait> traitsNamed(List<String> names) {
+    return Stream.concat(traitsOf(stepKeys(invocation, false)).stream(), valueTraits().stream())
+        .filter(trait -> names.contains(trait.names()))
+        .toList();
   }
 
   private List<Trait> valueTraits() {
@@ -162,7 +175,7 @@ public record Attempt(
   List<Trait> traits() {
     List<Trait> traits = new ArrayList<>(keyTraits());
     traits.addAll(argumentTraits());
-    Trait through = new Trait(Scope.SHARD, "", "through " + node);
+    Trait through = new Trait(Scope.ON_NODE, "", "through " + node);
     traits.addAll(traits.stream().map(through::and).toList());
     return traits;
   }

@@ -36,9 +36,6 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
-  /** The part of that in which a node gave no answer, or refused a key that it served last. */
-  int evidenceOfOwnKeys;
-
   /** For how long sending a request was in vain, after its node had recovered from any fault. */
   long lostNanos;
 
@@ -150,12 +147,6 @@ public final class Gap {
   /** Returns whether it closes only after many successes in a row through one node. */
   public boolean needsStreak() {
     return !subject.isArgument() && subject.kind.all.gap != null;
-  }
-
-  /** Returns whether nodes may refuse {@code failure} of its kind because others hold the data. */
-  public boolean mayBeOfOtherShard(Attempt failure) {
-    List<Trait> traits = failure.keys().isEmpty() ? failure.traits() : failure.keyTraits();
-    return !subject.isArgument() && traits.stream().anyMatch(subject.kind.sharding::mayDivide);
   }
 
   /** Returns whether it began after the subject had recovered from the last fault. */

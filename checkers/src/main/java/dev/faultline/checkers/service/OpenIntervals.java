@@ -69,6 +69,11 @@ public record OpenIntervals(ServiceView view) {
                 .reversed());
   }
 
+  /** Returns whether each node needs a request for its own shard in order to close {@code gap}. */
+  public boolean needsOwnShards(Gap gap) {
+    return !gap.subject.isArgument() && view.shards.isSharded(gap.lastFailure());
+  }
+
   /** Returns whether everything that the workload often does has worked since {@code nanos}. */
   public boolean hasServedSince(long nanos) {
     long successes = view.kinds.values().stream().mapToLong(kind -> kind.all.successes).sum();

@@ -31,7 +31,6 @@ final class OperationKind {
   final Subject cluster = new Subject(this, Trait.NODE, ServiceView.NEVER);
 
   final ServingNodes servingNodes = new ServingNodes();
-  final Sharding sharding = new Sharding();
 
   /** The unexcused failures that directly followed a success through the same node. */
   long relapses;
@@ -75,61 +74,23 @@ final class OperationKind {
 
   /** Starts to track {@code traits}, which last worked at {@code servedNanos}. */
   void track(List<Trait> traits, long servedNanos) {
-    traits.stream()
-        .filter(this::mustBeServed)
-        .forEach(
-            each -> arguments.computeIfAbsent(each, _ -> new Subject(this, each, servedNanos)));
+    traits.forEach(
+        each -> arguments.computeIfAbsent(each, _ -> new Subject(this, each, servedNanos)));
   }
 
   /** Returns the subjects of those {@code traits} that are tracked. */
   List<Subject> argumentsWith(List<Trait> traits) {
-    return traits.stream()
-        .filter(this::mustBeServed)
-        .map(arguments::get)
-        .filter(Objects::nonNull)
-        .toList();
+    return traits.stream().map(arguments::get).filter(Objects::nonNull).toList();
   }
 
-  private boolean mustBeServed(Trait trait) {
-    return trait.scope() != Scope.SHARD || !sharding.mayDivide(trait);
-  }
-
-  void succeeded(Attempt success, List<Trait> traits, boolean isOfOwnKey) {
+  void succeeded(Attempt success, List<Trait> traits) {
     Subject node = node(success.node());
-    node.succeeded(success, isOfOwnKey);
-    cluster.succeeded(success, isOfOwnKey);
-    argumentsWith(traits).forEach(argument -> argument.succeeded(success, isOfOwnKey));
-    sharding.succeeded(success.node(), traits);
+    node.succeeded(success);
+    cluster.succeeded(success);
+    argumentsWith(traits).forEach(argument -> argument.succeeded(success));
     all.successes++;
     all.gap = node.streak >= RELIABLE_STREAK ? null : all.gap;
     successesInGap = all.gap == null ? 0 : successesInGap + 1;
-  }
-
-  /**
-   * Returns whether the requests of {@code gap} may never have reached the node that holds them.
-   */
-  boolean mayBeMisrouted(Gap gap) {
-    return isSharded(gap.subject.trait)
-        && !gap.nodes.containsAll(Objects.requireNonNullElse(anyKind, this).nodes.keySet());
-  }
-
-  /** Returns those {@code traits} by which the nodes divide the requests. */
-  List<Trait> shardedAmong(List<Trait> traits) {
-    return traits.stream().filter(this::isSharded).toList();
-  }
-
-  /**
-   * A kind can be too rare to show it, so any kind that several nodes serve will do, or all
-   * together.
-   */
-  private boolean isSharded(Trait trait) {
-    return trait.scope() != Scope.SHARD
-        && sharding.mayDivide(trait)
-        && allKinds.stream()
-            .anyMatch(kind ->
-                kind.servingNodes.count() > 1
-                    && (kind.sharding.divides(trait)
-                        || Objects.requireNonNullElse(anyKind, this).sharding.divides(trait)));
   }
 
   boolean hasReliableNode() {
@@ -176,7 +137,7 @@ final class OperationKind {
   /** Returns the open gaps, except those of nodes whose place another node has taken. */
   Stream<Gap> gaps() {
     return subjects()
-        .filter(subject -> subject.scope != Scope.SHARD)
+        .filter(subject -> subject.scope != Scope.ON_NODE)
         .map(subject -> subject.gap)
         .filter(Objects::nonNull)
         .filter(gap ->

@@ -129,9 +129,7 @@ public final class Outages {
   private static double chanceOf(Gap gap) {
     return gap.subject.isArgument()
         ? Gap.probabilityOf(List.of(gap))
-        : Math.min(
-            StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence),
-            gap.subject.usualOfOwnKeys.probabilityOf(gap.evidenceOfOwnKeys, !gap.isOpen()));
+        : StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence);
   }
 
   long unexcusedNanos(Gap gap) {

@@ -73,6 +73,7 @@ public final class ServiceRule {
         .find()
         .map(gaps ->
             report(
+                view,
                 gaps,
                 List.copyOf(outages.interruptions),
                 gaps.getFirst().example(),
@@ -108,6 +109,7 @@ public final class ServiceRule {
         .findFirst()
         .map(gap ->
             report(
+                view,
                 List.of(gap),
                 lasting,
                 Objects.requireNonNullElse(gap.failureOfLastServer, gap.lastFailure()),
@@ -126,7 +128,7 @@ public final class ServiceRule {
       // Simultaneous gaps of nodes add up. Among many kinds, a few would coincide by chance.
       case NODE ->
           Gap.probabilityOf(others.stream().filter(gap::isSameOrPeer).toList()) < SIGNIFICANCE;
-      case KEY, VALUE, SHARD ->
+      case KEY, VALUE, ON_NODE ->
           Gap.probabilityOf(List.of(gap)) < SIGNIFICANCE
               || (gap.evidence > 1 && failsWithSimilarValues(gap));
     };
@@ -153,7 +155,8 @@ public final class ServiceRule {
   }
 
   /** Describes a series of gaps that lasted {@code nanos} in all. The latest is the first. */
-  private static Property report(List<Gap> series, List<Gap> others, Attempt last, long nanos) {
+  private static Property report(
+      ServiceView view, List<Gap> series, List<Gap> others, Attempt last, long nanos) {
     Gap gap = series.getFirst();
     return Property.notShown(
         propertyName(last.kind()),
@@ -168,7 +171,20 @@ public final class ServiceRule {
                 Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "attempt"),
                 last.node(),
                 FrequentErrors.describe(Objects.requireNonNull(last.error())),
-                last.code().equals("http-429") ? "; if that is a rate limit, lower --rate" : ""));
+                advice(view, gap, last)));
+  }
+
+  private static String advice(ServiceView view, Gap gap, Attempt last) {
+    if (last.code().equals("http-429")) {
+      return "; if that is a rate limit, lower --rate";
+    }
+    boolean refusesSelectively = !last.isUnanswered() && gap.subject.kind.relapses >= MIN_RETRIES;
+    return refusesSelectively
+            && gap.nodes.size() == 1
+            && gap.subject.kind.servingNodes.count() > 1
+            && !view.shards.isSharded(last)
+        ? "; if other nodes hold that data, declare 'sharded-by' in the system file"
+        : "";
   }
 
   static String propertyName(String kind) {

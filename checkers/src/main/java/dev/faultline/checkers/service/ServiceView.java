@@ -1,5 +1,6 @@
 package dev.faultline.checkers.service;
 
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -61,6 +62,7 @@ public final class ServiceView {
   @Nullable FollowUp followUp;
 
   private final Outages outages = new Outages();
+  Shards shards = new Shards(List.of());
 
   /** Creates the view of a run whose clients mostly wait for {@code shortTimeoutNanos}. */
   public ServiceView(long shortTimeoutNanos) {
@@ -105,6 +107,7 @@ public final class ServiceView {
         isImpaired = true;
         outages.interruptions.removeIf(Gap::isOpen); // Another property reports these.
       }
+      case Fact.FUNCTION -> Fact.read(event.value(), ShardedBy.class).ifPresent(this::declare);
       case "leader" -> hangs.disturbed(nowNanos);
       case ServiceEvents.DISTURBANCES -> outages.addDisturbances(event.value(), nowNanos);
       default -> {}
@@ -117,6 +120,11 @@ public final class ServiceView {
     if (nanos >= nowNanos) {
       hangs.disturbed(nowNanos);
     }
+  }
+
+  /** Notes which requests only some nodes need to serve. */
+  public void declare(ShardedBy sharding) {
+    shards = new Shards(sharding.names());
   }
 
   /** Notes that the operations of {@code function} may ask to wait. */
@@ -146,21 +154,24 @@ public final class ServiceView {
             attempt.kind(), name -> new OperationKind(name, kinds.values(), anyKind));
     hangs.add(attempt, waits);
     if (attempt.isFailure()) {
-      failed(kind, attempt);
+      shards.failed(attempt).forEach(each -> failed(each, /* isLatest= */ each.equals(attempt)));
     } else {
       List<Trait> traits = trackedTraits(attempt);
-      boolean isOfOwnKey = isOfOwnKey(attempt);
-      anyKind.succeeded(attempt, traits, isOfOwnKey);
+      shards.succeeded(attempt).forEach(this::discardGapsOf);
+      anyKind.succeeded(attempt, traits);
       if (!attempt.isFailedComparison()) {
-        kind.succeeded(attempt, traits, isOfOwnKey);
+        kind.succeeded(attempt, traits);
         succeeded(kind, attempt);
       }
     }
     waits.add(attempt);
   }
 
-  private boolean isOfOwnKey(Attempt attempt) {
-    return anyKind.sharding.wasLastServedBy(attempt.node(), attempt.keyTraits());
+  private void discardGapsOf(String node) {
+    for (OperationKind kind : Stream.concat(kinds.values().stream(), Stream.of(anyKind)).toList()) {
+      outages.interruptions.remove(kind.node(node).gap);
+      kind.node(node).gap = null;
+    }
   }
 
   /** Arguments are tracked only after a relapse, so most runs need not format them. */
@@ -185,13 +196,15 @@ public final class ServiceView {
     }
   }
 
-  private void failed(OperationKind kind, Attempt failure) {
+  /** Of the refusals of one key by all nodes, only the one that {@code isLatest} counts for it. */
+  private void failed(Attempt failure, boolean isLatest) {
+    OperationKind kind = Objects.requireNonNull(kinds.get(failure.kind()));
     if (activeFaults.isEmpty()
         && failure.invokedNanos() - Math.max(lastFailureNanos, lastDisturbedNanos)
             >= Outages.SETTLING_NANOS) {
       quietNanos = failure.invokedNanos();
     }
-    lastFailureNanos = failure.completedNanos();
+    lastFailureNanos = Math.max(lastFailureNanos, failure.completedNanos());
     Subject node = kind.node(failure.node());
     boolean isDisturbed =
         followUp == null
@@ -203,30 +216,22 @@ public final class ServiceView {
             || (failure.isUnanswered() && waits.mayHaveWaited(failure));
     List<Trait> traits =
         isDisturbed || node.gap != null ? trackedTraits(failure) : failure.traits();
-    List<Trait> sharded = kind.shardedAmong(traits);
-    boolean isOfOtherShard =
-        !sharded.isEmpty()
-            && !failure.isUnanswered()
-            && !kind.sharding.wasLastServedBy(failure.node(), sharded);
     // The node serves other arguments. However, transactions on a popular key can all conflict.
     boolean blamesArguments =
         !isDisturbed
             && !isExcused
             && !failure.isTransaction()
             && node.gap == null
-            && (node.streak > 0 || !isOfOtherShard)
             && node.lastSuccessNanos > lastDisturbedNanos;
     node.streak = failure.foundLockHeld() ? node.streak : 0;
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
     kind.servingNodes.failed(failure);
     List<String> description = failure.describe();
-    for (OperationKind each : List.of(kind, anyKind)) {
-      each.sharding.failed(failure.node(), traits, /* isRelapse= */ blamesArguments);
-    }
-    Gap nodeGap = isOfOtherShard ? null : node.failed(failure, description);
+    Gap nodeGap = node.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
-      boolean isReplaced = sharded.isEmpty() && kind.hasEnoughNodesSince(nodeGap.startNanos);
+      boolean isReplaced =
+          !shards.isSharded(failure) && kind.hasEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
@@ -235,8 +240,10 @@ public final class ServiceView {
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }
-    addToArguments(kind, failure, description, traits, blamesArguments);
-    addToKind(kind, failure, description);
+    if (isLatest) {
+      addToArguments(kind, failure, description, traits, blamesArguments);
+      addToKind(kind, failure, description);
+    }
   }
 
   private void addToArguments(
@@ -253,11 +260,8 @@ public final class ServiceView {
       }
       for (Subject argument : each.argumentsWith(traits)) {
         Gap gap = argument.failed(failure, description);
-        if (gap != null && isOfOwnKey(failure)) {
-          gap.failureOfLastServer = failure;
-        }
         if (gap != null && blamesArguments) {
-          addEvidence(gap, failure, kind.mayBeMisrouted(gap));
+          addEvidence(gap, failure, shards.mayHaveMoved(failure));
         }
       }
     }
@@ -278,7 +282,6 @@ public final class ServiceView {
   private void addEvidence(Gap gap, Attempt failure, boolean isExcused) {
     long servedNanos = servedByAccess.getOrDefault(accessOf(failure), NEVER);
     gap.addEvidence(failure, lastDisturbedNanos, servedNanos > lastDisturbedNanos, isExcused);
-    gap.evidenceOfOwnKeys += failure.isUnanswered() || isOfOwnKey(failure) ? 1 : 0;
     if (!isExcused) {
       outages.add(gap);
     }

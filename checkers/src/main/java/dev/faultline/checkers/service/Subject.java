@@ -11,8 +11,11 @@ final class Subject {
     KEY,
     VALUE,
     /** A key or arguments, through one node. Follow-ups do not test it, since roles may move. */
-    SHARD
+    ON_NODE
   }
+
+  /** Only so many failures of each gap count towards the usual rate, so that outages do not. */
+  private static final int MAX_SAMPLED_FAILURES = 15;
 
   final OperationKind kind;
   final Scope scope;
@@ -37,10 +40,8 @@ final class Subject {
   /** Like {@link #lastSuccessNanos}, but without late answers, which may come from a backlog. */
   private long servedNanos;
 
-  final UsualFailures usual = new UsualFailures();
-
-  /** Counts only requests for keys that their node served last. Sharding refuses none of them. */
-  final UsualFailures usualOfOwnKeys = new UsualFailures();
+  private long sampledFailures;
+  private long sampledSuccesses;
 
   Subject(OperationKind kind, Trait trait, long servedNanos) {
     this.kind = kind;
@@ -53,9 +54,10 @@ final class Subject {
     return scope != Scope.KIND && scope != Scope.NODE;
   }
 
-  void succeeded(Attempt success, boolean isOfOwnKey) {
-    usual.add(gap == null || successes == 0 ? 0 : gap.evidence, true);
-    usualOfOwnKeys.add(gap == null ? 0 : gap.evidenceOfOwnKeys, isOfOwnKey);
+  void succeeded(Attempt success) {
+    int failures = gap == null || successes == 0 ? 0 : gap.evidence;
+    sampledFailures += Math.min(failures, MAX_SAMPLED_FAILURES);
+    sampledSuccesses += failures < MAX_SAMPLED_FAILURES ? 1 : 0;
     successes++;
     lastServer = success.node();
     streak++;
@@ -84,6 +86,10 @@ final class Subject {
   double failureRateOutside(Gap excluded) {
     return isArgument()
         ? kind.relapseRate(excluded.evidence)
-        : Math.max(usual.rate(), kind.anyKindThrough(excluded).usual.rate());
+        : Math.max(sampledFailureRate(), kind.anyKindThrough(excluded).sampledFailureRate());
+  }
+
+  private double sampledFailureRate() {
+    return (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + 2);
   }
 }

@@ -14,7 +14,7 @@ record Trait(Scope scope, String names, String text) {
 
   Trait and(Trait other) {
     return new Trait(
-        scope == Scope.SHARD ? scope : Scope.VALUE,
+        scope == Scope.ON_NODE ? scope : Scope.VALUE,
         (names + " " + other.names).strip(),
         text + " " + other.text);
   }

@@ -3,6 +3,7 @@ package dev.faultline.checkers.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -14,8 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -130,6 +129,9 @@ class GeneratedOutagesTest {
                 : call.fail(new OperationError("http-503", "", true));
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
+      if (electionMillis == 0) {
+        events.addFirst(shardedBy("key"));
+      }
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(isReported ? 1 : 0);
     }
   }
@@ -158,6 +160,9 @@ class GeneratedOutagesTest {
             isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
+      if (isSharded) {
+        events.addFirst(shardedBy("key"));
+      }
       assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).isEmpty();
     }
   }
@@ -175,7 +180,7 @@ class GeneratedOutagesTest {
     "2, true, false",
     "1, true, false"
   })
-  void aNodeMayRefuseAKeyOnlyIfNoKeyIsOnAllNodes(int copies, boolean moves, boolean hasBadKey) {
+  void aNodeMayRefuseAKeyOnlyIfShardsAreDeclared(int copies, boolean moves, boolean hasBadKey) {
     for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       int keys = random.nextInt(2, 12);
@@ -201,64 +206,82 @@ class GeneratedOutagesTest {
             isRefused ? call.fail(new OperationError("http-503", "", true)) : call.ok(Json.NULL);
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
+      if (copies < 3) {
+        events.addFirst(shardedBy(seed % 2 == 0 ? "key" : "account"));
+      }
 
-      assertThat(ServiceRule.judge(sorted(events))).as("seed %d", seed).hasSize(hasBadKey ? 1 : 0);
+      assertThat(ServiceRule.judge(sorted(events)))
+          .as("seed %d", seed)
+          .hasSize(hasBadKey ? 1 : 0)
+          .allSatisfy(each -> assertThat(each.detail()).contains("declare 'sharded-by'"));
     }
   }
 
   /**
-   * Four keys are in use at a time, each for a few seconds and on one of five nodes, so some nodes
-   * have nothing to serve. The node n2 may refuse everything for twelve seconds.
+   * Four keys are in use at a time, each for {@code keyMillis} and on one of five nodes, so some
+   * nodes have nothing to serve. The node n2 may refuse everything for fifteen seconds.
    */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aShardMayHaveNoKeyInUse(boolean hasOutage) {
+  @CsvSource({
+    "9000, false, 0",
+    "9000, true, 0",
+    "9000, false, 0.6",
+    "500, false, 0",
+    "500, true, 0",
+    "500, false, 0.6",
+    "2000, false, 0.85"
+  })
+  void aShardMayHaveNoKeyInUse(int keyMillis, boolean hasOutage, double shedding) {
+    List<String> wrong = new ArrayList<>();
     for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      int[] owners = random.ints(100, 0, 5).toArray();
-      owners[4] = 2; // The key that the first clients use from second 9 to second 18
-      List<Event> events = new ArrayList<>();
+      int[] owners = random.ints(300, 0, 5).toArray();
+      owners[4] = 2; // With long-lived keys, the one that is in use from second 9 to second 18
+      List<Event> events = new ArrayList<>(List.of(shardedBy("key")));
       for (int now = 0; now < 30_000; now += 4) {
         int node = random.nextInt(5);
         int group = random.nextInt(4);
-        int key = group + 4 * ((now + 2_000 * group) / 9_000);
+        int key = group + 4 * ((now + keyMillis / 4 * group) / keyMillis);
         String f = random.nextBoolean() ? "read" : "write";
         Event call = invocation(now, 0, f, "k" + key, Json.NULL, "n" + node);
-        boolean isOut = hasOutage && node == 2 && now > 11_000 && now < 23_000;
+        boolean isOut = hasOutage && node == 2 && now > 11_000 && now < 26_000;
         Event end =
-            isOut || node != owners[key]
+            isOut || node != owners[key] || random.nextDouble() < shedding
                 ? call.fail(new OperationError(isOut ? "http-500" : "http-421", "", true))
                 : call.ok(Json.NULL);
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
 
-      // Nothing shows which node holds a key that none has served yet.
-      String keysOfN2 =
-          IntStream.range(0, owners.length)
-              .filter(key -> owners[key] == 2)
-              .mapToObj(key -> "of k" + key + " ")
-              .collect(Collectors.joining("|"));
-      assertThat(ServiceRule.judge(sorted(events)))
-          .as("seed %d", seed)
-          .hasSize(hasOutage ? 1 : 0)
-          .allSatisfy(
-              each -> assertThat(each.detail()).containsPattern("n2 with http-500|" + keysOfN2));
+      String detail = detailOf(events);
+      if (hasOutage ? !detail.contains("n2 with http-500") : !detail.isEmpty()) {
+        wrong.add("seed " + seed + ": " + detail);
+      }
     }
+    assertThat(wrong).isEmpty();
   }
 
   /**
-   * Each of three nodes serves one key in three, and refuses the others. n2 gets a tenth of the
-   * requests, and may refuse all for 7.5 seconds. Shards may instead move, or the nodes shed load.
+   * Each of three nodes serves one key in three, and refuses the others. n2 gets 10 requests per
+   * second, which is a tenth or a half of all, and may refuse them for 7.5 seconds. Shards may
+   * instead move, or the nodes shed load.
    */
   @ParameterizedTest
-  @CsvSource({"true, false, 0", "false, false, 0", "false, true, 0", "false, false, 0.6"})
+  @CsvSource({
+    "10, true, false, 0",
+    "10, false, false, 0",
+    "10, false, true, 0",
+    "10, false, false, 0.6",
+    "50, true, false, 0",
+    "50, false, true, 0",
+    "50, false, false, 0.6"
+  })
   void refusalsOfOtherShardsAreNotTheUsualFailuresOfANode(
-      boolean hasOutage, boolean moves, double shedding) {
+      int interval, boolean hasOutage, boolean moves, double shedding) {
     List<String> wrong = new ArrayList<>();
     for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      List<Event> events = new ArrayList<>();
-      for (int now = 0; now < 20_000; now += 10) {
+      List<Event> events = new ArrayList<>(List.of(shardedBy("key")));
+      for (int now = 0; now < 20_000; now += interval) {
         int node = now % 100 == 0 ? 2 : random.nextInt(2);
         int key = random.nextInt(6);
         String f = List.of("read", "write", "cas").get(random.nextInt(3));
@@ -272,8 +295,7 @@ class GeneratedOutagesTest {
         events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
       }
 
-      String detail =
-          ServiceRule.judge(sorted(events)).stream().map(Property::detail).findFirst().orElse("");
+      String detail = detailOf(events);
       if (hasOutage ? !detail.contains("on n2") : !detail.isEmpty()) {
         wrong.add("seed " + seed + ": " + detail);
       }
@@ -372,11 +394,19 @@ class GeneratedOutagesTest {
         millis * MILLISECOND, process, EventType.INVOKE, f, key, value, node, null, null);
   }
 
+  private static String detailOf(List<Event> events) {
+    return ServiceRule.judge(sorted(events)).stream().map(Property::detail).findFirst().orElse("");
+  }
+
   private static History sorted(List<Event> events) {
     HistoryBuilder history = new HistoryBuilder();
     events.stream().sorted(Comparator.comparingLong(Event::timeNanos)).forEach(history::append);
     history.append(nemesis(200_000, ServiceEvents.DISTURBANCES, new Json.Array(List.of())));
     return history.build();
+  }
+
+  private static Event shardedBy(String name) {
+    return nemesis(0, Fact.FUNCTION, new ShardedBy(List.of(name)).json());
   }
 
   private static Event nemesis(long millis, String f, Json value) {

@@ -3,6 +3,7 @@ package dev.faultline.checkers.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Property;
+import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -203,6 +204,9 @@ class ServiceRuleTest {
         story == Story.SOLD_OUT
             ? new OperationError("http-409", "", true)
             : new OperationError("http-500", "", true);
+    if (story == Story.EACH_NODE_LACKS_A_SHARD || story == Story.SHARDS_MOVE) {
+      history.append(nemesis(0, Fact.FUNCTION, new ShardedBy(List.of("item")).json()));
+    }
     for (long tick = 0; tick < 30 * SECOND; tick += TICK) {
       long now = story == Story.SUSPENDED_MACHINE && tick > 11 * SECOND ? tick + 20 * SECOND : tick;
       if (story.faultEnd() > 0 && (tick == 8 * SECOND || tick == story.faultEnd() * SECOND)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,6 +33,7 @@ class ServiceIT {
 
   @Test
   void nodesMayRefuseTheKeysOfOtherShards() throws Exception {
+    declareShards();
     assertThat(run("-DSHARDS=5", "--nodes=5 --faults=none --duration=25s", 0))
         .contains("linearizable");
   }
@@ -39,8 +41,20 @@ class ServiceIT {
   /** After the main phase, the workload may send a node none of its keys. */
   @Test
   void aShardRecoversAlthoughItRefusesTheProbe() throws Exception {
+    declareShards();
     assertThat(run("-DSHARDS=5", "--nodes=5 --clients=roaming --faults=none --duration=15s", 0))
         .contains("linearizable");
+  }
+
+  @Test
+  void undeclaredShardsAreUnknownAndTheMessageNamesTheKey() throws Exception {
+    assertThat(run("-DSHARDS=5", "--nodes=5 --clients=roaming --faults=none --duration=15s", 2))
+        .contains("declare 'sharded-by'");
+  }
+
+  private void declareShards() throws IOException {
+    Files.writeString(
+        directory.resolve("cluster.yaml"), "sharded-by: key\n", StandardOpenOption.APPEND);
   }
 
   /** The outage lasts from second 3 to second 15, and a pause is due at second 6. */

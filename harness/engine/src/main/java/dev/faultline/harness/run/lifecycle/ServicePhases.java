@@ -5,6 +5,7 @@ import dev.faultline.checkers.recovery.Excuse;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.service.ServiceEvents;
 import dev.faultline.checkers.service.ServiceView;
+import dev.faultline.checkers.service.ShardedBy;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
@@ -12,7 +13,9 @@ import dev.faultline.harness.run.lifecycle.PhaseRunner.RunPhase;
 import dev.faultline.harness.run.load.FaultDelay;
 import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.system.model.Replication;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +63,16 @@ final class ServicePhases {
         run.request.simulator().isPresent()
             ? Optional.empty()
             : Optional.of(new SchedulingDelayMeter(run.scheduler, this::notePause));
+  }
+
+  /** Records the system's declaration of shards, so that the history alone decides the verdict. */
+  void declareShards() {
+    List<String> names = Replication.of(run.request.system().clientRole()).shardedBy();
+    if (!names.isEmpty()) {
+      ShardedBy sharding = new ShardedBy(names);
+      run.log.record(sharding);
+      view.declare(sharding);
+    }
   }
 
   private void notePause(long nanos) {

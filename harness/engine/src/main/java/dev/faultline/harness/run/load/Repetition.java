@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a failed request through one node after the other, until its gap closes or the time is up.
- * If it may belong to another node's shard, the others then get a request that they have served.
+ * In a sharded system, once one node serves it, the others get a request that they have served.
  * Nothing else is sent meanwhile. Confined to the scheduler's thread.
  */
 final class Repetition {
@@ -103,7 +103,7 @@ final class Repetition {
     } else {
       String node = round.remove();
       Operation operation =
-          wasServed && gap.mayBeOfOtherShard(original)
+          wasServed && followUp.open.needsOwnShards(gap)
               ? Objects.requireNonNullElse(followUp.served.get(original.kind(), node), failed)
               : failed;
       clients.attempt(

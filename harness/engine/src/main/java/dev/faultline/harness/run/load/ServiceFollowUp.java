@@ -56,9 +56,9 @@ public final class ServiceFollowUp {
 
   final Scheduler scheduler;
   final Duration limit;
+  final OpenIntervals open;
   private final ServiceView view;
   private final RunLog log;
-  private final OpenIntervals open;
   private final Duration shortTimeout;
   private final Duration longTimeout;
   private final BooleanSupplier isCancelled;

@@ -40,6 +40,7 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
           SystemFile.SKIP_CHECKS,
           SystemFile.WITNESSES,
           SystemFile.NON_VOTERS,
+          SystemFile.SHARDED_BY,
           LogChecksReader.KEY,
           SystemFileRules.OPERATIONS_KEY,
           SystemFileRules.RULES_KEY,

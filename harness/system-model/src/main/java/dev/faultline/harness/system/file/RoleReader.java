@@ -53,6 +53,7 @@ record RoleReader(
           SystemFile.SKIP_CHECKS,
           SystemFile.WITNESSES,
           SystemFile.NON_VOTERS,
+          SystemFile.SHARDED_BY,
           LogChecksReader.KEY,
           SystemFile.SIMULATED_AS,
           SystemFile.SIMULATED_INIT,

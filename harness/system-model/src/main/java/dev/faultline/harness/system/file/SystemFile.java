@@ -31,6 +31,7 @@ public final class SystemFile {
   static final String SKIP_CHECKS = "skip-checks";
   static final String WITNESSES = "witnesses";
   static final String NON_VOTERS = "non-voters";
+  static final String SHARDED_BY = "sharded-by";
 
   static final List<String> TOP_LEVEL_KEYS =
       List.of(
@@ -57,6 +58,7 @@ public final class SystemFile {
           SKIP_CHECKS,
           WITNESSES,
           NON_VOTERS,
+          SHARDED_BY,
           LogChecksReader.KEY,
           SIMULATED_AS,
           VariantsReader.VARIANTS,

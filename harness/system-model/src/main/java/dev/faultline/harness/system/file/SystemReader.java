@@ -285,7 +285,8 @@ final class SystemReader {
             .map(check -> check.choice(List.of(StateCheck.values()), StateCheck::label))
             .collect(Sets.toImmutableEnumSet()),
         keys.list(SystemFile.WITNESSES).stream().map(YamlNode.Text::value).toList(),
-        keys.list(SystemFile.NON_VOTERS).stream().map(YamlNode.Text::value).toList());
+        keys.list(SystemFile.NON_VOTERS).stream().map(YamlNode.Text::value).toList(),
+        keys.list(SystemFile.SHARDED_BY).stream().map(YamlNode.Text::value).toList());
   }
 
   private Timekeeping readTimekeeping() {

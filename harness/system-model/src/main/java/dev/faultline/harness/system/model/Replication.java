@@ -15,9 +15,15 @@ import java.util.Set;
  * @param skipped the checks that the system opts out of
  * @param witnesses the nodes that hold no data
  * @param nonVoters the nodes that count towards no quorum
+ * @param shardedBy the arguments that decide which nodes serve a request; empty if all serve all
+ *     data
  */
 public record Replication(
-    Optional<Mode> mode, Set<StateCheck> skipped, List<String> witnesses, List<String> nonVoters)
+    Optional<Mode> mode,
+    Set<StateCheck> skipped,
+    List<String> witnesses,
+    List<String> nonVoters,
+    List<String> shardedBy)
     implements Ability {
 
   /** When a node may apply an entry. */
@@ -35,7 +41,8 @@ public record Replication(
   /** Returns what {@code role} declares, or the default. */
   public static Replication of(RoleDescription role) {
     return role.ability(Replication.class)
-        .orElseGet(() -> new Replication(Optional.empty(), Set.of(), List.of(), List.of()));
+        .orElseGet(
+            () -> new Replication(Optional.empty(), Set.of(), List.of(), List.of(), List.of()));
   }
 
   /** Returns whether the system declares its members, so that all unlisted ones are ordinary. */
