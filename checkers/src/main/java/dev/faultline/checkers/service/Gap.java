@@ -1,10 +1,16 @@
 package dev.faultline.checkers.service;
 
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.stats.FrequentErrors;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An interval in which a {@link Subject} had failures and no success. Not thread-safe. */
@@ -19,6 +25,8 @@ public final class Gap {
 
   /** A failure shows the state of its node for at most this long after its end. */
   private static final long MAX_UNOBSERVED_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final int MAX_EXAMPLES = 4;
 
   final Subject subject;
 
@@ -44,6 +52,9 @@ public final class Gap {
 
   /** When the last request was sent that got a prompt answer before it. */
   final long servedNanos;
+
+  /** The first failure with each of its first few errors. */
+  private final Map<OperationError, Attempt> examplesByError = new LinkedHashMap<>();
 
   private final Set<String> sharedTraits;
   private boolean hasSeveralKinds;
@@ -73,6 +84,9 @@ public final class Gap {
     failures++;
     nodes.add(failure.node());
     failureOfLastServer = failure.node().equals(subject.lastServer) ? failure : failureOfLastServer;
+    if (examplesByError.size() < MAX_EXAMPLES) {
+      examplesByError.putIfAbsent(Objects.requireNonNull(failure.error()), failure);
+    }
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(traits);
     hasSeveralKinds |= !failure.kind().equals(lastFailure.kind());
@@ -130,6 +144,21 @@ public final class Gap {
   /** Returns the failure that best shows its cause. */
   Attempt example() {
     return Objects.requireNonNullElse(failureOfLastServer, lastEvidence);
+  }
+
+  /** Describes {@code example} and one failure with another error, since a follower may refuse. */
+  String describeErrors(Attempt example) {
+    return Stream.concat(
+            Stream.of(example),
+            examplesByError.values().stream()
+                .filter(each -> !errorOf(each).equals(errorOf(example)))
+                .limit(1))
+        .map(each -> "on " + each.node() + " with " + errorOf(each))
+        .collect(Collectors.joining(" and "));
+  }
+
+  private static String errorOf(Attempt failure) {
+    return FrequentErrors.describe(Objects.requireNonNull(failure.error()));
   }
 
   /** Returns the failure that was sent last. */

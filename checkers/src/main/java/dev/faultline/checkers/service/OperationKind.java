@@ -103,6 +103,21 @@ final class OperationKind {
         >= servingNodes.count();
   }
 
+  /**
+   * Like {@link #hasEnoughNodesSince}, but also counts what may be a new leader: a node that
+   * refused this kind, has served another since {@code nanos}, and has not been asked again.
+   */
+  boolean mayHaveEnoughNodesSince(long nanos) {
+    return nodes.values().stream()
+            .filter(node ->
+                node.lastSuccessNanos >= nanos
+                    || (node.gap != null
+                        && node.servedBeforeFailureNanos < nanos
+                        && anyKindThrough(node.gap).lastSuccessNanos >= nanos))
+            .count()
+        >= servingNodes.count();
+  }
+
   /** Returns whether enough nodes have served it reliably since {@code nanos}. */
   boolean worksSince(long nanos) {
     return hasEnoughNodesSince(nanos) && all.gap == null && nodeGaps().noneMatch(this::isOfPeer);

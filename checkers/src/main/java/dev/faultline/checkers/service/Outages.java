@@ -30,9 +30,13 @@ public final class Outages {
   static final long MIN_INTERRUPTION_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Prefers a node to its keys, a longer gap of a node, and a key to a pair of arguments. */
+  /**
+   * Prefers all nodes to one, a node to its keys, a longer gap of a node, and a key to a pair of
+   * arguments.
+   */
   private static final Comparator<Gap> MOST_TELLING_FIRST =
       Comparator.comparing((Gap gap) -> gap.subject.isArgument())
+          .thenComparing(gap -> gap.subject != gap.subject.kind.cluster)
           .thenComparingLong(gap -> gap.subject.isArgument() ? 0 : -gap.totalNanos())
           .thenComparing(gap -> gap.subject.kind.isAnyKind())
           .thenComparingInt(gap -> gap.subject.isArgument() ? -gap.failures : 0);

@@ -8,7 +8,6 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.service.Subject.Scope;
-import dev.faultline.checkers.stats.FrequentErrors;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -161,7 +160,7 @@ public final class ServiceRule {
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
-        "from %s, %s %s for %s%s, which no fault excuses; %s failed, such as on %s with %s%s"
+        "from %s, %s %s for %s%s, which no fault excuses; %s failed, such as %s%s"
             .formatted(
                 Times.instant(series.getLast().startNanos),
                 gap.describeAmong(others),
@@ -169,8 +168,7 @@ public final class ServiceRule {
                 Times.duration(nanos),
                 series.size() > 1 ? " in " + series.size() + " outages" : "",
                 Plurals.of(series.stream().mapToInt(each -> each.failures).sum(), "attempt"),
-                last.node(),
-                FrequentErrors.describe(Objects.requireNonNull(last.error())),
+                gap.describeErrors(last),
                 advice(view, gap, last)));
   }
 

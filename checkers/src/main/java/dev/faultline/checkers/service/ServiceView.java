@@ -229,14 +229,19 @@ public final class ServiceView {
     kind.servingNodes.failed(failure);
     List<String> description = failure.describe();
     Gap nodeGap = node.failed(failure, description);
+    node.servedBeforeFailureNanos = anyKind.node(failure.node()).lastSuccessNanos;
+    Gap clusterGap = kind.cluster.failed(failure, description);
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced =
-          !shards.isSharded(failure) && kind.hasEnoughNodesSince(nodeGap.startNanos);
+          !shards.isSharded(failure) && kind.mayHaveEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
-        Stream.of(kind.cluster, anyKind.node(failure.node()), anyKind.cluster)
-            .flatMap(wider -> Stream.ofNullable(wider.failed(failure, description)))
+        Stream.of(
+                clusterGap,
+                anyKind.node(failure.node()).failed(failure, description),
+                anyKind.cluster.failed(failure, description))
+            .filter(Objects::nonNull)
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }
     }

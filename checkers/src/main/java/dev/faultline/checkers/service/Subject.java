@@ -31,6 +31,9 @@ final class Subject {
   /** When the latest successful request was sent. */
   long lastSuccessNanos = ServiceView.NEVER;
 
+  /** For a node: its latest success of any kind that a failure of this kind followed. */
+  long servedBeforeFailureNanos = ServiceView.NEVER;
+
   /** The node of the latest success. */
   String lastServer = "";
 

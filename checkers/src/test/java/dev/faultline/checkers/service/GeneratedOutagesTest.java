@@ -136,6 +136,41 @@ class GeneratedOutagesTest {
     }
   }
 
+  /**
+   * The leader changes every three seconds, after an election of {@code electionMillis}. Writes are
+   * rare. From second 8 to 17, every leader may fail them.
+   */
+  @ParameterizedTest
+  @CsvSource({"600, 7, false", "800, 7, false", "500, 15, false", "800, 15, false", "100, 7, true"})
+  void aFormerLeaderIsNotBlamedForRefusing(int electionMillis, int oneWriteIn, boolean hasBug) {
+    List<String> wrong = new ArrayList<>();
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Event> events = new ArrayList<>();
+      for (int now = 0; now < 60_000; now += 10) {
+        int node = random.nextInt(3);
+        String f =
+            random.nextInt(oneWriteIn) == 0 ? "write" : random.nextBoolean() ? "read" : "cas";
+        Event call = invocation(now, 0, f, "k" + random.nextInt(4), Json.NULL, "n" + node);
+        boolean leads = node == now / 3_000 % 3 && now % 3_000 >= electionMillis;
+        boolean fails = hasBug && f.equals("write") && now > 8_000 && now < 17_000;
+        Event end =
+            leads && !fails
+                ? call.ok(Json.NULL)
+                : call.fail(new OperationError("http-503", leads ? "bug" : "not leader", true));
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+
+      String detail = detailOf(events);
+      if (hasBug
+          ? !detail.matches(".*, write kept failing.*\\(bug\\)(?!.*sharded).*")
+          : !detail.isEmpty()) {
+        wrong.add("seed " + seed + ": " + detail);
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
   /** Frequent queries must not make the refusals of a rare operation look unusual. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
