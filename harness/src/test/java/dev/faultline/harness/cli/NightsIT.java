@@ -34,6 +34,15 @@ class NightsIT extends NightlyStoreFixture {
         .contains("1 new finding", "F-b1d2d202 Lost or stale data after kill");
   }
 
+  /** After a crash at a write, the record that recovery drops was not acknowledged. */
+  @Test
+  void aBugInEveryRestartHasOneIdentifier() throws Exception {
+    compile("-DDROPTAIL");
+
+    assertThat(faultline(1, "hunt --system=kv.yaml --seed=1 --runs=12"))
+        .contains("1 new finding", "F-b1d2d202 Lost or stale data after kill");
+  }
+
   /** The store loses what it has acknowledged on a full disk, and exits a little later. */
   @Test
   void theRestartAfterADiskErrorIsNoNeed() throws Exception {

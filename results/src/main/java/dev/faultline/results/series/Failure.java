@@ -97,6 +97,19 @@ public record Failure(
         .orElse("");
   }
 
+  /**
+   * Returns what its symptoms show. That is less than its signature, if a replay had only an
+   * unspecific symptom and was {@linkplain #attributedTo attributed to} the harm of its original.
+   */
+  Signature evidence() {
+    Set<Harm> harms = Harm.group(symptoms).keySet();
+    return harms.stream()
+        .filter(each -> harms.size() == 1 && each.possibleCauses().contains(signature.harm()))
+        .map(each -> new Signature(signature.system(), each, signature.needs()))
+        .findFirst()
+        .orElse(signature);
+  }
+
   /** Returns the kinds of fault that preceded it. */
   public Conditions kinds() {
     return signature.needs().kinds();

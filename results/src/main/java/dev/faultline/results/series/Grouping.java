@@ -25,13 +25,13 @@ final class Grouping {
     for (Failure failure :
         failures.stream()
             .sorted(
-                Comparator.comparingInt(each -> each.signature().harm().possibleCauses().size()))
+                Comparator.comparingInt(each -> each.evidence().harm().possibleCauses().size()))
             .toList()) {
       Signature signature = failure.signature();
       boolean isNew =
           all.stream()
               .noneMatch(
-                  each -> each.explains(signature) && each.needs().includes(failure.kinds()));
+                  each -> each.explains(failure.evidence()) && each.needs().includes(failure.kinds()));
       if (isNew && failure.basis() != null && failure.basis() != Failure.Basis.REPLAYED) {
         all.add(signature.with(failure.kinds().boundedKinds()));
       }
@@ -39,7 +39,7 @@ final class Grouping {
     all.addAll(
         byCommonFaults(
             failures.stream()
-                .filter(failure -> all.stream().noneMatch(it -> it.explains(failure.signature())))
+                .filter(failure -> all.stream().noneMatch(it -> it.explains(failure.evidence())))
                 .map(failure -> failure.signature().with(failure.kinds().boundedKinds()))));
     Map<Signature, List<Failure>> groups = new LinkedHashMap<>();
     List<List<Signature>> candidates =
@@ -59,7 +59,7 @@ final class Grouping {
   /** Returns the most specific of the findings that explain {@code failure}. */
   private static List<Signature> candidates(Failure failure, List<Signature> findings) {
     List<Signature> explaining =
-        findings.stream().filter(each -> each.explains(failure.signature())).toList();
+        findings.stream().filter(each -> each.explains(failure.evidence())).toList();
     return explaining.stream()
         .filter(each ->
             explaining.stream().noneMatch(other -> each.needs().isWeakerThan(other.needs())))

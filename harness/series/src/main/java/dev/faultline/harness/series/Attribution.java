@@ -37,6 +37,8 @@ import java.util.function.UnaryOperator;
 final class Attribution {
   private static final double NAMING_SIGNIFICANCE = 0.03;
 
+  private static final Conditions KILL = Conditions.of(Conditions.KILL);
+
   private static final int PENALTY = 3;
   private static final int PAIRS_PER_POINT = 4;
 
@@ -136,8 +138,12 @@ final class Attribution {
 
   private Optional<Failure> withFewerFaults(Conditions kinds, int variation)
       throws IOException, EnvironmentException {
+    boolean mayRestart = plannedKinds.plus(failure.kinds()).includes(KILL);
     for (String kind : kinds.independentKinds()) {
-      Optional<Failure> smaller = withOnly(kinds.minus(Conditions.of(kind)), variation);
+      Conditions kept = kinds.minus(Conditions.of(kind));
+      // A disk error may harm only through the restart that follows it.
+      Optional<Failure> smaller =
+          withOnly(kind.equals(Conditions.IO_ERROR) && mayRestart ? kept.plus(KILL) : kept, variation);
       if (smaller.isPresent()) {
         return smaller;
       }
@@ -154,11 +160,11 @@ final class Attribution {
     Conditions needs = finding.needs().kinds();
     if (isReplayed) {
       for (String kind : needs.independentKinds()) {
-        withOnly(failure.kinds().minus(Conditions.of(kind)), 0).ifPresent(this::record);
+        withOnly(kindsWithout(Conditions.of(kind)), 0).ifPresent(this::record);
       }
     } else if (!needs.equals(Conditions.NONE) && withOnly(Conditions.NONE, 0).isEmpty()) {
       // The finding may never have needed its faults, so only a failure with others is a new one.
-      withOnly(failure.kinds().minus(needs), 0).ifPresent(this::record);
+      withOnly(kindsWithout(needs), 0).ifPresent(this::record);
       if (needs.equals(failure.kinds())
           && replays.configurations().simulates(failure.reproducer())
           && withFewerFaults(needs, 0).isEmpty()
@@ -166,6 +172,11 @@ final class Attribution {
         record(failure.shownBy(Basis.REPLAYED));
       }
     }
+  }
+
+  /** A run without kills must have no disk errors either, since they restart the node. */
+  private Conditions kindsWithout(Conditions kinds) {
+    return failure.kinds().minus(kinds.includes(KILL) ? kinds.plus(Conditions.of(Conditions.IO_ERROR)) : kinds);
   }
 
   /**
@@ -361,7 +372,7 @@ final class Attribution {
       throws IOException, EnvironmentException {
     Conditions implied =
         kept.names().contains(Conditions.IO_ERROR)
-            ? Conditions.of(Conditions.KILL).minus(kept)
+            ? KILL.minus(kept)
             : Conditions.NONE;
     return sameHarm(execute(run))
         .map(each ->
@@ -375,7 +386,7 @@ final class Attribution {
     // Damage becomes a kill, unless kills are left out too.
     boolean hasDamage = !Collections.disjoint(leftOut.names(), Conditions.DAMAGING);
     return run.varied(
-        hasDamage ? leftOut.plus(Conditions.of(Conditions.KILL).minus(kept)) : leftOut, variation);
+        hasDamage ? leftOut.plus(KILL.minus(kept)) : leftOut, variation);
   }
 
   /** An unspecific symptom, such as a refused compare-and-set, shows any harm that can cause it. */

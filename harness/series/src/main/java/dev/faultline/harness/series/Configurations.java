@@ -15,6 +15,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
@@ -184,6 +185,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     List<FaultStep> steps = new ArrayList<>(run.plan().steps());
     List<String> nodes = run.scenario().cluster().nodeNames();
     if (kinds.contains(Conditions.POWER_LOSS)) {
+      run.plan().steps().forEach(step -> crashBeforeNextWrite(step).ifPresent(steps::add));
       for (PowerFailure each : description.powerFailures()) {
         Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, each.timeNanos() / 1_000_000)));
         killOf(each.nodes(), nodes)
@@ -202,6 +204,26 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     Set<SimulatorFault> disabled = EnumSet.copyOf(RESTARTING_FAULTS);
     disabled.addAll(run.scenario().simulatorFaults().disabled());
     return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
+  }
+
+  /**
+   * A power loss at a call may undo the last write, and then leaves what a kill before that write
+   * would. A crash at the same call leaves more, so such a kill must follow it.
+   */
+  private static Optional<FaultStep> crashBeforeNextWrite(FaultStep step) {
+    Failpoint crash =
+        new Failpoint(
+            Failpoint.Action.CRASH,
+            Failpoint.Timing.BEFORE,
+            SitePattern.parse("write"),
+            1,
+            /* isOptional= */ true,
+            Optional.empty(),
+            Optional.empty());
+    Trigger afterStep = new Trigger.After(new Trigger.FaultStopped(step.id()), RESTART_TIME);
+    return Optional.ofNullable(step.fault().failpoint())
+        .filter(point -> point.action() == Failpoint.Action.POWER_LOSS)
+        .map(_ -> new FaultStep(step.id() + "-again", afterStep, step.duration(), step.fault()).withFailpoint(crash));
   }
 
   private static Optional<Fault> killOf(List<String> targets, List<String> nodes) {
