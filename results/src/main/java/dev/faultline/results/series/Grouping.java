@@ -24,14 +24,13 @@ final class Grouping {
     // An unspecific symptom joins a finding that can have caused it.
     for (Failure failure :
         failures.stream()
-            .sorted(
-                Comparator.comparingInt(each -> each.evidence().harm().possibleCauses().size()))
+            .sorted(Comparator.comparingInt(each -> each.evidence().harm().possibleCauses().size()))
             .toList()) {
       Signature signature = failure.signature();
       boolean isNew =
           all.stream()
-              .noneMatch(
-                  each -> each.explains(failure.evidence()) && each.needs().includes(failure.kinds()));
+              .noneMatch(each ->
+                  each.explains(failure.evidence()) && each.needs().includes(failure.kinds()));
       if (isNew && failure.basis() != null && failure.basis() != Failure.Basis.REPLAYED) {
         all.add(signature.with(failure.kinds().boundedKinds()));
       }

@@ -248,6 +248,28 @@ class AssessmentTest {
     assertThat(endNight("b")).contains(Status.NEW);
   }
 
+  /** A replay without the kill shows only a refusal, which the other finding explains as well. */
+  @Test
+  void anUnspecificReplayOfALossJoinsAnotherFindingThatCanHaveCausedIt() {
+    runs(2, 5, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(2, 5, "kill", LOST);
+    Signature loss = tonight.failures().getFirst().signature().with(Conditions.NONE);
+    tonight.add(replayWithoutFaults("linearizable: false-refusal").attributedTo(loss));
+    tonight.add(replayWithoutFaults("linearizable: aborted-read"));
+
+    assertThat(endNight("b")).containsExactly(Status.NEW, Status.ACCEPTED);
+  }
+
+  private static Failure replayWithoutFaults(String kind) {
+    RunContext context = RunContext.of("kv", Conditions.NONE);
+    return Failure.allIn(
+            context, List.of(symptom(kind)), "", 0, Reproducer.of("kill", Map.of()), "")
+        .getFirst()
+        .shownBy(Failure.Basis.PROVEN);
+  }
+
   @Test
   void acceptedLossesDoNotAcceptAViolationWithoutAClass() {
     runs(5, 5, "kill", LOST);

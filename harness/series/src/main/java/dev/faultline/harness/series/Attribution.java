@@ -143,7 +143,8 @@ final class Attribution {
       Conditions kept = kinds.minus(Conditions.of(kind));
       // A disk error may harm only through the restart that follows it.
       Optional<Failure> smaller =
-          withOnly(kind.equals(Conditions.IO_ERROR) && mayRestart ? kept.plus(KILL) : kept, variation);
+          withOnly(
+              kind.equals(Conditions.IO_ERROR) && mayRestart ? kept.plus(KILL) : kept, variation);
       if (smaller.isPresent()) {
         return smaller;
       }
@@ -176,7 +177,9 @@ final class Attribution {
 
   /** A run without kills must have no disk errors either, since they restart the node. */
   private Conditions kindsWithout(Conditions kinds) {
-    return failure.kinds().minus(kinds.includes(KILL) ? kinds.plus(Conditions.of(Conditions.IO_ERROR)) : kinds);
+    return failure
+        .kinds()
+        .minus(kinds.includes(KILL) ? kinds.plus(Conditions.of(Conditions.IO_ERROR)) : kinds);
   }
 
   /**
@@ -371,9 +374,7 @@ final class Attribution {
   private Optional<Failure> withOnly(Conditions kept, Reproducer run)
       throws IOException, EnvironmentException {
     Conditions implied =
-        kept.names().contains(Conditions.IO_ERROR)
-            ? KILL.minus(kept)
-            : Conditions.NONE;
+        kept.names().contains(Conditions.IO_ERROR) ? KILL.minus(kept) : Conditions.NONE;
     return sameHarm(execute(run))
         .map(each ->
             each.attributedTo(each.signature().with(each.signature().needs().minus(implied))))
@@ -385,8 +386,7 @@ final class Attribution {
     Conditions leftOut = plannedKinds.plus(failure.kinds()).minus(kept);
     // Damage becomes a kill, unless kills are left out too.
     boolean hasDamage = !Collections.disjoint(leftOut.names(), Conditions.DAMAGING);
-    return run.varied(
-        hasDamage ? leftOut.plus(KILL.minus(kept)) : leftOut, variation);
+    return run.varied(hasDamage ? leftOut.plus(KILL.minus(kept)) : leftOut, variation);
   }
 
   /** An unspecific symptom, such as a refused compare-and-set, shows any harm that can cause it. */

@@ -15,6 +15,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashCheck;
 import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -215,7 +216,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
         new Failpoint(
             Failpoint.Action.CRASH,
             Failpoint.Timing.BEFORE,
-            SitePattern.parse("write"),
+            SitePattern.any(SiteCall.WRITE),
             1,
             /* isOptional= */ true,
             Optional.empty(),
@@ -223,7 +224,9 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     Trigger afterStep = new Trigger.After(new Trigger.FaultStopped(step.id()), RESTART_TIME);
     return Optional.ofNullable(step.fault().failpoint())
         .filter(point -> point.action() == Failpoint.Action.POWER_LOSS)
-        .map(_ -> new FaultStep(step.id() + "-again", afterStep, step.duration(), step.fault()).withFailpoint(crash));
+        .map(_ ->
+            new FaultStep(step.id() + "-again", afterStep, step.duration(), step.fault())
+                .withFailpoint(crash));
   }
 
   private static Optional<Fault> killOf(List<String> targets, List<String> nodes) {
