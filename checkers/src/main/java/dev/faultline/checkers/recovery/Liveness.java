@@ -9,7 +9,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.migration.EarlierConclusions;
-import dev.faultline.checkers.service.ShardedBy;
+import dev.faultline.checkers.service.DivisionOfWork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ public final class Liveness {
   private static final List<Class<?>> FACTS =
       Stream.concat(
               Stream.of(WaitFact.class.getClasses()),
-              Stream.of(CatchUp.class, MemberLists.class, ShardedBy.class))
+              Stream.of(CatchUp.class, MemberLists.class, DivisionOfWork.class))
           .filter(Fact.class::isAssignableFrom)
           .toList();
 

@@ -7,7 +7,7 @@ import dev.faultline.checkers.recovery.WaitFact.NodeProbes;
 import dev.faultline.checkers.recovery.WaitFact.Probes;
 import dev.faultline.checkers.recovery.WaitFact.Stage;
 import dev.faultline.checkers.service.ClientErrors;
-import dev.faultline.checkers.service.ShardedBy;
+import dev.faultline.checkers.service.DivisionOfWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -112,7 +112,7 @@ public final class RecoveryView {
         baseline = new ServiceBaseline(all.size());
         baseline.observe(passedHealthCheck ? all : List.of(), ServiceLevel.READS);
       }
-      case ShardedBy _ -> isSharded = true;
+      case DivisionOfWork division -> isSharded = !division.shardedBy().isEmpty();
       case WaitFact.BaselineProbes(Probes probes) -> {
         observe(now, probes);
         List<String> serving = nodesOf(probes, Reply::isOk);

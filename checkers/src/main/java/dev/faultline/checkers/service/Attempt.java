@@ -127,7 +127,7 @@ public record Attempt(
   }
 
   private static List<Trait> traitsOf(List<String> keys) {
-    return keys.stream().map(key -> new Trait(Scope.KEY, ShardedBy.KEY, "of " + key)).toList();
+    return keys.stream().map(key -> new Trait(Scope.KEY, DivisionOfWork.KEY, "of " + key)).toList();
   }
 
   /**

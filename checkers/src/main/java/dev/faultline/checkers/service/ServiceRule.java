@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reports a gap that nothing excuses: one that is an {@linkplain Outages outage}, or that a {@link
@@ -66,7 +67,8 @@ public final class ServiceRule {
     return judgeFollowUp(view).or(() -> judgeOutages(view)).stream().toList();
   }
 
-  private static Optional<Property> judgeOutages(ServiceView view) {
+  /** Reports an outage, or else a node that has never served what several others do. */
+  public static Optional<Property> judgeOutages(ServiceView view) {
     Outages outages = view.outages();
     return outages
         .find()
@@ -76,7 +78,30 @@ public final class ServiceRule {
                 gaps,
                 List.copyOf(outages.interruptions),
                 gaps.getFirst().example(),
-                gaps.stream().mapToLong(outages::unexcusedNanos).sum()));
+                gaps.stream().mapToLong(outages::unexcusedNanos).sum()))
+        .or(() -> view.isImpaired ? Optional.empty() : judgeAbsentNodes(view));
+  }
+
+  private static Optional<Property> judgeAbsentNodes(ServiceView view) {
+    return view.kinds.values().stream()
+        .filter(kind -> kind.servingNodes.count() > 1)
+        .flatMap(OperationKind::subjects)
+        .filter(node -> !node.hasAnswered)
+        .flatMap(node -> Stream.ofNullable(node.gap))
+        .filter(gap -> gap.hasLasted(Outages.MIN_OUTAGE))
+        .filter(gap ->
+            StrictMath.pow(gap.assumedFailureRate(), gap.subject.failuresInHealthyCluster)
+                < SIGNIFICANCE)
+        .findFirst()
+        .map(gap ->
+            Property.notShown(
+                propertyName(gap.example().kind()),
+                Cause.UNAVAILABLE,
+                "%s never succeeded, although other nodes served it; %s failed, such as %s; if that is intended, list the node under 'witnesses' or 'non-voters' in the system file"
+                    .formatted(
+                        gap,
+                        Plurals.of(gap.failures, "attempt"),
+                        gap.describeErrors(gap.example()))));
   }
 
   private static boolean isNemesis(History history, int index, String function) {

@@ -63,6 +63,7 @@ public final class ServiceView {
 
   private final Outages outages = new Outages();
   Shards shards = new Shards(List.of());
+  private List<String> specialNodes = List.of();
 
   /** Creates the view of a run whose clients mostly wait for {@code shortTimeoutNanos}. */
   public ServiceView(long shortTimeoutNanos) {
@@ -107,7 +108,7 @@ public final class ServiceView {
         isImpaired = true;
         outages.interruptions.removeIf(Gap::isOpen); // Another property reports these.
       }
-      case Fact.FUNCTION -> Fact.read(event.value(), ShardedBy.class).ifPresent(this::declare);
+      case Fact.FUNCTION -> Fact.read(event.value(), DivisionOfWork.class).ifPresent(this::declare);
       case "leader" -> hangs.disturbed(nowNanos);
       case ServiceEvents.DISTURBANCES -> outages.addDisturbances(event.value(), nowNanos);
       default -> {}
@@ -123,8 +124,9 @@ public final class ServiceView {
   }
 
   /** Notes which requests only some nodes need to serve. */
-  public void declare(ShardedBy sharding) {
-    shards = new Shards(sharding.names());
+  public void declare(DivisionOfWork division) {
+    shards = new Shards(division.shardedBy());
+    specialNodes = division.specialNodes();
   }
 
   /** Notes that the operations of {@code function} may ask to wait. */
@@ -159,6 +161,7 @@ public final class ServiceView {
       List<Trait> traits = trackedTraits(attempt);
       shards.succeeded(attempt).forEach(this::discardGapsOf);
       anyKind.succeeded(attempt, traits);
+      kind.node(attempt.node()).hasAnswered = true;
       if (!attempt.isFailedComparison()) {
         kind.succeeded(attempt, traits);
         succeeded(kind, attempt);
@@ -231,16 +234,21 @@ public final class ServiceView {
     Gap nodeGap = node.failed(failure, description);
     node.servedBeforeFailureNanos = anyKind.node(failure.node()).lastSuccessNanos;
     Gap clusterGap = kind.cluster.failed(failure, description);
+    Gap totalGap = anyKind.cluster.failed(failure, description);
+    if (!isExcused
+        && !isDisturbed
+        && (!haveFaultsBegun || failure.invokedNanos() >= recoveredNanos)
+        && !shards.isSharded(failure)
+        && !specialNodes.contains(failure.node())) {
+      node.failuresInHealthyCluster++;
+    }
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced =
           !shards.isSharded(failure) && kind.mayHaveEnoughNodesSince(nodeGap.startNanos);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {
-        Stream.of(
-                clusterGap,
-                anyKind.node(failure.node()).failed(failure, description),
-                anyKind.cluster.failed(failure, description))
+        Stream.of(clusterGap, anyKind.node(failure.node()).failed(failure, description), totalGap)
             .filter(Objects::nonNull)
             .forEach(gap -> addEvidence(gap, failure, isExcused));
       }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Selects the failures that count in a system that is {@link ShardedBy} some arguments. A node
- * answers for the keys that it served last. All nodes answer for a key until one has served it.
+ * Selects the failures that count in a system that declares shards. A node answers for the keys
+ * that it served last. All nodes answer for a key until one has served it.
  */
 final class Shards {
   /** What the nodes have done with one key, or with one value of a declared argument. */

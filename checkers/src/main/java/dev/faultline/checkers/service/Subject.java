@@ -34,6 +34,12 @@ final class Subject {
   /** For a node: its latest success of any kind that a failure of this kind followed. */
   long servedBeforeFailureNanos = ServiceView.NEVER;
 
+  /** For a node: whether it has had a success or a failed comparison. */
+  boolean hasAnswered;
+
+  /** For a node that must serve: its failures before the first fault and after the recovery. */
+  int failuresInHealthyCluster;
+
   /** The node of the latest success. */
   String lastServer = "";
 

@@ -171,6 +171,37 @@ class GeneratedOutagesTest {
     assertThat(wrong).isEmpty();
   }
 
+  /** Two nodes serve, and n2 refuses reads, writes or both until {@code untilSecond}. */
+  @ParameterizedTest
+  @CsvSource({
+    "read|write, 99, '', true",
+    "write, 99, '', true",
+    "write, 99, n1, true",
+    "read|write, 99, n2, false",
+    "read|write, 12, '', false"
+  })
+  void aNodeThatNeverServesMustBeDeclared(
+      String kinds, int untilSecond, String witness, boolean isReported) {
+    for (long seed = 0; seed < Long.getLong("outages.seeds", 8); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Json declared = new DivisionOfWork(List.of(), List.of(witness)).json();
+      List<Event> events = new ArrayList<>(List.of(nemesis(0, Fact.FUNCTION, declared)));
+      for (int now = 0; now < 20_000; now += 20) {
+        int node = random.nextInt(3);
+        String f = random.nextBoolean() ? "read" : "write";
+        Event call = invocation(now, 0, f, "k" + random.nextInt(4), Json.NULL, "n" + node);
+        boolean fails = node == 2 && f.matches(kinds) && now < untilSecond * 1_000;
+        Event end =
+            fails ? call.fail(new OperationError("http-500", "", true)) : call.ok(Json.NULL);
+        events.addAll(List.of(call, end.at((now + 1) * MILLISECOND)));
+      }
+
+      assertThat(detailOf(events))
+          .as("seed %d", seed)
+          .matches(isReported ? ".* through n2 never succeeded.*" : "");
+    }
+  }
+
   /** Frequent queries must not make the refusals of a rare operation look unusual. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -441,7 +472,7 @@ class GeneratedOutagesTest {
   }
 
   private static Event shardedBy(String name) {
-    return nemesis(0, Fact.FUNCTION, new ShardedBy(List.of(name)).json());
+    return nemesis(0, Fact.FUNCTION, new DivisionOfWork(List.of(name), List.of()).json());
   }
 
   private static Event nemesis(long millis, String f, Json value) {

@@ -205,7 +205,8 @@ class ServiceRuleTest {
             ? new OperationError("http-409", "", true)
             : new OperationError("http-500", "", true);
     if (story == Story.EACH_NODE_LACKS_A_SHARD || story == Story.SHARDS_MOVE) {
-      history.append(nemesis(0, Fact.FUNCTION, new ShardedBy(List.of("item")).json()));
+      history.append(
+          nemesis(0, Fact.FUNCTION, new DivisionOfWork(List.of("item"), List.of()).json()));
     }
     for (long tick = 0; tick < 30 * SECOND; tick += TICK) {
       long now = story == Story.SUSPENDED_MACHINE && tick > 11 * SECOND ? tick + 20 * SECOND : tick;

@@ -119,7 +119,7 @@ final class RunLifecycle {
       run.watch.watchLeader(run.log);
     }
     replicas.start();
-    service.declareShards();
+    service.declareDivisionOfWork();
     var _ = run.recovery.measureBaseline();
     console.showProgress();
     return done();

@@ -2,10 +2,11 @@ package dev.faultline.harness.run.lifecycle;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.Excuse;
+import dev.faultline.checkers.service.DivisionOfWork;
 import dev.faultline.checkers.service.OpenIntervals;
 import dev.faultline.checkers.service.ServiceEvents;
+import dev.faultline.checkers.service.ServiceRule;
 import dev.faultline.checkers.service.ServiceView;
-import dev.faultline.checkers.service.ShardedBy;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
@@ -15,10 +16,10 @@ import dev.faultline.harness.run.load.ServiceFollowUp;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.system.model.Replication;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Steers a run by its {@link ServiceView}: faults wait for an open interval without success, and
@@ -65,13 +66,16 @@ final class ServicePhases {
             : Optional.of(new SchedulingDelayMeter(run.scheduler, this::notePause));
   }
 
-  /** Records the system's declaration of shards, so that the history alone decides the verdict. */
-  void declareShards() {
-    List<String> names = Replication.of(run.request.system().clientRole()).shardedBy();
-    if (!names.isEmpty()) {
-      ShardedBy sharding = new ShardedBy(names);
-      run.log.record(sharding);
-      view.declare(sharding);
+  /** Records what the system declares about its nodes, so that the history decides the verdict. */
+  void declareDivisionOfWork() {
+    Replication declared = Replication.of(run.request.system().clientRole());
+    DivisionOfWork division =
+        new DivisionOfWork(
+            declared.shardedBy(),
+            Stream.concat(declared.witnesses().stream(), declared.nonVoters().stream()).toList());
+    if (!division.equals(DivisionOfWork.NONE)) {
+      run.log.record(division);
+      view.declare(division);
     }
   }
 
@@ -111,7 +115,7 @@ final class ServicePhases {
   /** Stores the disturbances, but only after an outage, so that a healthy history has no trace. */
   void end() {
     pauses.ifPresent(SchedulingDelayMeter::stop);
-    if (view.outages().find().isPresent()) {
+    if (ServiceRule.judgeOutages(view).isPresent()) {
       Json periods = view.outages().disturbancesAt(run.scheduler.nowNanos());
       run.log.append(new Observed(ServiceEvents.DISTURBANCES, periods));
     }
