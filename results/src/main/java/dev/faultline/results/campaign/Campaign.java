@@ -339,6 +339,9 @@ public record Campaign(
     if (cells.isEmpty() || !untestedConfigurations().isEmpty()) {
       return Optional.of("not every configuration has run");
     }
+    if (findings.stream().anyMatch(each -> each.status() == SeriesFinding.Status.UNDECIDED)) {
+      return Optional.of(SeriesFinding.UNFINISHED_REPLAYS);
+    }
     return evidenceGaps(/* areCutShort= */ false).stream().findFirst();
   }
 

@@ -85,6 +85,11 @@ public final class Assessment {
     return findings.stream().filter(each -> each.status().isOpen()).toList();
   }
 
+  /** Returns whether only unfinished experiments keep the night from passing. */
+  public boolean isUndecided() {
+    return !findings.isEmpty() && findings.getFirst().status() == Status.UNDECIDED;
+  }
+
   /** Returns the identifiers that accept the open findings with the symptom {@code kind}. */
   public List<String> idsOf(String kind) {
     return openFindings().stream()
@@ -232,8 +237,9 @@ public final class Assessment {
           increase.get(),
           failures);
     } else if (acceptance.isPresent()) {
-      String reason = "accepted: " + accepted.get(acceptance.get());
-      report(Status.ACCEPTED, updated, acceptance.get(), reason, failures);
+      boolean isUndecided = observations.undecided.contains(signature.with(Conditions.NONE).id());
+      String reason = isUndecided ? "accepted, but this build may have a worse or another bug" : "accepted: " + accepted.get(acceptance.get());
+      report(isUndecided ? Status.UNDECIDED : Status.ACCEPTED, updated, acceptance.get(), reason, failures);
     } else if (known.isEmpty() && stronger.isPresent() && !hadHarmWithThisBuild(signature)) {
       report(
           Status.WORSE,

@@ -58,6 +58,9 @@ public final class Observations {
   /** The findings whose failures had as much harm with only the needs of another finding. */
   @JsonProperty SortedSet<String> refuted = new TreeSet<>();
 
+  /** The harms, as findings without needs, whose promising experiments were cut short. */
+  @JsonProperty SortedSet<String> undecided = new TreeSet<>();
+
   /** Reads those of a night; none if an earlier release stored it. */
   public static Observations read(Path directory) throws IOException {
     Path file = directory.resolve(FILE_NAME);
@@ -109,6 +112,7 @@ public final class Observations {
     fixes.putAll(other.fixes);
     worse.putAll(other.worse);
     refuted.addAll(other.refuted);
+    undecided.addAll(other.undecided);
     for (Failure each : other.failures) {
       String directory = each.example().directory();
       failures.add(directory == null ? each : each.storedIn(relocate.apply(directory)));
@@ -151,6 +155,16 @@ public final class Observations {
   /** Notes that a finding with fewer needs has caused a failure that {@code finding} explains. */
   public void addRefuted(Signature finding) {
     refuted.add(finding.id());
+  }
+
+  /** Notes that a promising experiment on a failure with this signature was cut short. */
+  public void addUndecided(Signature failure) {
+    undecided.add(failure.with(Conditions.NONE).id());
+  }
+
+  /** Discards those notes, because a resumed night repeats its experiments. */
+  public void clearUndecided() {
+    undecided.clear();
   }
 
   /** Returns whether {@code finding} has occurred without faults that another bug may need. */

@@ -31,6 +31,8 @@ public record SeriesFinding(
     /** A known harm needs weaker faults than before, or occurs more often. */
     WORSE,
     KNOWN,
+    /** It is accepted, but the time ran out while replays pointed to a worse or another bug. */
+    UNDECIDED,
     FIXED,
     NOT_SEEN,
     ACCEPTED;
@@ -45,6 +47,9 @@ public record SeriesFinding(
       return compareTo(KNOWN) <= 0;
     }
   }
+
+  /** Why a night with an {@linkplain Status#UNDECIDED undecided} finding cannot pass. */
+  public static final String UNFINISHED_REPLAYS = "the time ran out during the replays of an accepted finding; raise --time-limit";
 
   /** A finding in JSON output. */
   public record Summary(

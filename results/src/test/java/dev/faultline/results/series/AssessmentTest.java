@@ -262,6 +262,19 @@ class AssessmentTest {
     assertThat(endNight("b")).containsExactly(Status.NEW, Status.ACCEPTED);
   }
 
+  @Test
+  void anAcceptedFindingIsUndecidedIfItsPromisingReplaysWereCutShort() {
+    runs(2, 5, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(2, 5, "kill,power-loss", LOST);
+    tonight.addUndecided(tonight.failures().getFirst().signature());
+    assertThat(endNight("b")).containsExactly(Status.UNDECIDED);
+
+    runs(2, 5, "kill", LOST);
+    assertThat(endNight("c")).containsExactly(Status.ACCEPTED);
+  }
+
   private static Failure replayWithoutFaults(String kind) {
     RunContext context = RunContext.of("kv", Conditions.NONE);
     return Failure.allIn(

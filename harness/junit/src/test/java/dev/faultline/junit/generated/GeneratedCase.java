@@ -76,7 +76,7 @@ final class GeneratedCase {
     Command chosen = Command.choose(random);
     // The bug whose fix is to be confirmed needs a fault.
     this.command = hasNoFaults && chosen == Command.CONFIRM ? Command.ANALYZE : chosen;
-    options.put("system", "generated");
+    options.put("system", build.systemName());
     options.put("arguments", build.argument);
     options.put("cluster", "simulated");
     options.put("seed", Long.toString(seed));
@@ -171,8 +171,8 @@ final class GeneratedCase {
         options.keySet().removeAll(List.of("system", "arguments"));
         yield withOptions(
             "compare",
-            "--systems=a=generated %s,b=generated %s"
-                .formatted(control(What.NOTHING).argument, build.argument),
+            "--systems=a=%1$s %2$s,b=%1$s %3$s"
+                .formatted(build.systemName(), control(What.NOTHING).argument, build.argument),
             "--runs=2",
             out("compare"));
       }

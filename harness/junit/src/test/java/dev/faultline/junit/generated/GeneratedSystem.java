@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** Runs a {@link Store} in the in-process simulator. Its only argument names a {@link Build}. */
-public final class GeneratedSystem implements SimulatedSystem {
+public class GeneratedSystem implements SimulatedSystem {
   static final Duration RUN_DURATION = Duration.ofSeconds(8);
   private static final int UNSYNCED_ENTRIES = 2_000;
   private static final long LATE_NANOS = 1_500_000_000;
@@ -42,6 +42,19 @@ public final class GeneratedSystem implements SimulatedSystem {
   private static final Map<String, Build> BUILDS = new ConcurrentHashMap<>();
 
   private static final AtomicInteger SERIAL = new AtomicInteger();
+
+  /** The system of the stores that have a witness, which they must declare. */
+  public static final class WithWitness extends GeneratedSystem {
+    @Override
+    public String name() {
+      return "generated-with-witness";
+    }
+
+    @Override
+    public List<String> witnesses() {
+      return List.of("n" + (Store.WITNESS + 1));
+    }
+  }
 
   /** A version of the store, with what happened in its runs. */
   static final class Build {
@@ -55,6 +68,10 @@ public final class GeneratedSystem implements SimulatedSystem {
     volatile List<Bug> bugs = List.of();
 
     final Queue<BugsInRun> runsWithBugs = new ConcurrentLinkedQueue<>();
+
+    String systemName() {
+      return behavior.has(Behavior.Oddity.WITNESS) ? "generated-with-witness" : "generated";
+    }
 
     Build(Behavior behavior) {
       this.behavior = behavior;

@@ -42,6 +42,9 @@ final class Attribution {
   private static final int PENALTY = 3;
   private static final int PAIRS_PER_POINT = 4;
 
+  /** A night cannot pass if its time limit ends a sign test at this score or more. */
+  private static final int SUSPICIOUS_SCORE = 2;
+
   /** Two builds share no beginning of a run, so fewer of their pairs differ. */
   private static final int PAIRS_PER_POINT_OF_BUILDS = 12;
 
@@ -324,6 +327,12 @@ final class Attribution {
     for (int pair = 1; score < test.provingScore(); pair++) {
       boolean mayContinue = isPromising || score > 0 || pair == 1 || hasBudget.getAsBoolean();
       if (!mayContinue || pair > test.pairsPerPoint() * (score + 1)) {
+        return false;
+      }
+      if (stop.isDone()) {
+        if (score >= SUSPICIOUS_SCORE) {
+          observed.addUndecided(failure.signature());
+        }
         return false;
       }
       Optional<Extent> first = one.run(pair);

@@ -59,6 +59,10 @@ final class FollowUps {
   private final Observations observed;
   private final Replays replays;
   private final long maxNanos;
+
+  /** Those before an interruption. Their experiments begin again, so they use no budget. */
+  private final int earlierReplays;
+
   private final CompletableFuture<Boolean> namingStop;
   private final Set<Integer> examined = new HashSet<>();
   private final Set<Signature> examinedFindings = new HashSet<>();
@@ -74,6 +78,8 @@ final class FollowUps {
     this.series = series;
     this.observed = series.observed;
     this.replays = replays;
+    this.earlierReplays = observed.replays();
+    observed.clearUndecided();
     this.maxNanos = shareOf(limit).toNanos();
     this.namingStop = interruption.thenApply(_ -> true);
     namingStop.completeOnTimeout(
@@ -135,7 +141,7 @@ final class FollowUps {
   }
 
   private long usedRuns() {
-    return (long) observed.replays()
+    return (long) observed.replays() - earlierReplays
         - Math.min(namingRuns, MIN_NAMING_RUNS)
         + observed.retestRuns();
   }

@@ -157,6 +157,9 @@ public final class HuntSession {
     boolean isEmptyShard = options.runs() < shard.number();
     if (!interruption.isDone()) {
       recordCompletion(isEmptyShard);
+      if (night.series.assess().isUndecided()) {
+        huntFile.record().recordIncompleteness(Incompleteness.UNDECIDED);
+      }
     }
     display.runsEnded();
     recorder.save();

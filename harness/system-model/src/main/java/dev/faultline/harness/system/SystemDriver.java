@@ -92,6 +92,16 @@ public interface SystemDriver {
     return Set.of();
   }
 
+  /** Returns the nodes that hold no data, as {@code witnesses} does. Ignored with a system file. */
+  default List<String> witnesses() {
+    return List.of();
+  }
+
+  /** Returns what selects the shard of a request, as {@code sharded-by} does. Ignored with a system file. */
+  default List<String> shardedBy() {
+    return List.of();
+  }
+
   /**
    * Asks {@code node} for its own state. May block. Called several times a second, unless {@link
    * #nodeStateFields} is empty or {@link #statusProbe} is overridden to supply the state.

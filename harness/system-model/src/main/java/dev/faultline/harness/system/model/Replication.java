@@ -3,6 +3,7 @@ package dev.faultline.harness.system.model;
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.Labelled;
 import dev.faultline.checkers.replicas.StateCheck;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.nemeses.NodeState;
 import java.util.List;
 import java.util.Optional;
@@ -38,11 +39,12 @@ public record Replication(
     skipped = Sets.immutableEnumSet(skipped);
   }
 
-  /** Returns what {@code role} declares, or the default. */
+  /** Returns what the system file declares for {@code role} or, without one, its driver. */
   public static Replication of(RoleDescription role) {
+    SystemDriver driver = role.driver();
     return role.ability(Replication.class)
         .orElseGet(
-            () -> new Replication(Optional.empty(), Set.of(), List.of(), List.of(), List.of()));
+            () -> new Replication(Optional.empty(), Set.of(), driver.witnesses(), List.of(), driver.shardedBy()));
   }
 
   /** Returns whether the system declares its members, so that all unlisted ones are ordinary. */
