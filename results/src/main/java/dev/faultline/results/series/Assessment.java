@@ -238,8 +238,16 @@ public final class Assessment {
           failures);
     } else if (acceptance.isPresent()) {
       boolean isUndecided = observations.undecided.contains(signature.with(Conditions.NONE).id());
-      String reason = isUndecided ? "accepted, but this build may have a worse or another bug" : "accepted: " + accepted.get(acceptance.get());
-      report(isUndecided ? Status.UNDECIDED : Status.ACCEPTED, updated, acceptance.get(), reason, failures);
+      String reason =
+          isUndecided
+              ? "accepted, but this build may have a worse or another bug"
+              : "accepted: " + accepted.get(acceptance.get());
+      report(
+          isUndecided ? Status.UNDECIDED : Status.ACCEPTED,
+          updated,
+          acceptance.get(),
+          reason,
+          failures);
     } else if (known.isEmpty() && stronger.isPresent() && !hadHarmWithThisBuild(signature)) {
       report(
           Status.WORSE,

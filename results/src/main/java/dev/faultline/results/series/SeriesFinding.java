@@ -49,7 +49,8 @@ public record SeriesFinding(
   }
 
   /** Why a night with an {@linkplain Status#UNDECIDED undecided} finding cannot pass. */
-  public static final String UNFINISHED_REPLAYS = "the time ran out during the replays of an accepted finding; raise --time-limit";
+  public static final String UNFINISHED_REPLAYS =
+      "the time ran out during the replays of an accepted finding; raise --time-limit";
 
   /** A finding in JSON output. */
   public record Summary(

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -67,6 +68,7 @@ final class FollowUps {
   private final Set<Integer> examined = new HashSet<>();
   private final Set<Signature> examinedFindings = new HashSet<>();
   private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
+  private final Multiset<Set<String>> examinedCheckers = HashMultiset.create();
   private final Multiset<Signature> disputes = HashMultiset.create();
   private final Set<Signature> seen = new HashSet<>();
   private int checkedFailures;
@@ -141,7 +143,8 @@ final class FollowUps {
   }
 
   private long usedRuns() {
-    return (long) observed.replays() - earlierReplays
+    return (long) observed.replays()
+        - earlierReplays
         - Math.min(namingRuns, MIN_NAMING_RUNS)
         + observed.retestRuns();
   }
@@ -209,7 +212,10 @@ final class FollowUps {
     return !examinedFindings.containsAll(suspectsOf(failure)) || disputed(failure).isPresent();
   }
 
-  /** The most suspicious failure comes first, but each mixture of faults has its turn. */
+  /**
+   * The most suspicious failure comes first, but each mixture of faults and each checker has its
+   * turn.
+   */
   private void examine(long maxRuns, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
     nameNewFailures();
@@ -232,7 +238,9 @@ final class FollowUps {
       int next =
           Collections.max(
               urgent.isEmpty() ? suspicions.keySet() : urgent,
-              Comparator.comparingDouble(priority)
+              Comparator.comparingDouble((Integer i) ->
+                      priority.applyAsDouble(i)
+                          / (1 + examinedCheckers.count(checkersOf(failures.get(i)))))
                   .thenComparingDouble(i -> failures.get(i).extent().share()));
       disputed(failures.get(next)).ifPresent(disputes::add);
       boolean isAlarming =
@@ -253,6 +261,7 @@ final class FollowUps {
       examined.add(next);
       examinedFindings.addAll(suspectsOf(failures.get(next)));
       examinedClasses.add(classOf(failures.get(next)));
+      examinedCheckers.add(checkersOf(failures.get(next)));
       examine(failures.get(next), stop);
       elapsedNanos += System.nanoTime() - startNanos;
       nameNewFailures();
@@ -275,6 +284,13 @@ final class FollowUps {
         .flatMap(it -> it.excessOf(failure).stream())
         .min(Double::compare)
         .orElse(UNKNOWN_EXCESS);
+  }
+
+  /** Checkers count violations differently. Cycles, for example, hardly grow with lost writes. */
+  private static Set<String> checkersOf(Failure failure) {
+    return failure.symptoms().stream()
+        .map(each -> each.kind().checker())
+        .collect(Collectors.toSet());
   }
 
   private static List<Object> classOf(Failure failure) {

@@ -97,7 +97,10 @@ public interface SystemDriver {
     return List.of();
   }
 
-  /** Returns what selects the shard of a request, as {@code sharded-by} does. Ignored with a system file. */
+  /**
+   * Returns what selects the shard of a request, as {@code sharded-by} does. Ignored with a system
+   * file.
+   */
   default List<String> shardedBy() {
     return List.of();
   }

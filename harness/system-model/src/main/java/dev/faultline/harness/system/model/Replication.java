@@ -43,8 +43,9 @@ public record Replication(
   public static Replication of(RoleDescription role) {
     SystemDriver driver = role.driver();
     return role.ability(Replication.class)
-        .orElseGet(
-            () -> new Replication(Optional.empty(), Set.of(), driver.witnesses(), List.of(), driver.shardedBy()));
+        .orElseGet(() ->
+            new Replication(
+                Optional.empty(), Set.of(), driver.witnesses(), List.of(), driver.shardedBy()));
   }
 
   /** Returns whether the system declares its members, so that all unlisted ones are ordinary. */
