@@ -43,7 +43,7 @@ final class Attribution {
   private static final int PAIRS_PER_POINT = 4;
 
   /** A night cannot pass if its time limit ends a sign test at this score or more. */
-  private static final int SUSPICIOUS_SCORE = 2;
+  private static final int SUSPICIOUS_SCORE = 4;
 
   /** Two builds share no beginning of a run, so fewer of their pairs differ. */
   private static final int PAIRS_PER_POINT_OF_BUILDS = 12;

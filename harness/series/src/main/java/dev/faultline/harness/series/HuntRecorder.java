@@ -51,7 +51,7 @@ final class HuntRecorder implements Hunt.Listener {
     this.cores = cores;
     this.limit = limit;
     this.stop = stop;
-    this.nextFollowUp = limit.minus(FollowUps.shareOf(limit));
+    this.nextFollowUp = limit.dividedBy(3); // A promising experiment must have time to finish.
   }
 
   @Override
