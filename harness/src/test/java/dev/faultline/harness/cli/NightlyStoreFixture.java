@@ -21,7 +21,8 @@ abstract class NightlyStoreFixture {
         System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64"),
         "the simulator requires Linux on x86-64");
-    for (String name : List.of("kv.c", "kv.yaml", "nightly.yaml", "pause.yaml", "full.yaml")) {
+    for (String name :
+        List.of("kv.c", "kv.yaml", "nightly.yaml", "pause.yaml", "full.yaml", "busy.yaml")) {
       Files.copy(Path.of("src/test/resources/nights", name), directory.resolve(name));
     }
   }

@@ -41,6 +41,9 @@ class NightsIT extends NightlyStoreFixture {
 
     assertThat(faultline(1, "hunt --system=kv.yaml --seed=1 --runs=12"))
         .contains("1 new finding", "F-b1d2d202 Lost or stale data after kill");
+    // The store is always busy with a sync, so that holds for a kill at any time too.
+    assertThat(faultline(1, "campaign busy.yaml --seed=1"))
+        .contains("1 new finding", "F-b1d2d202 Lost or stale data after kill");
   }
 
   /** The store loses what it has acknowledged on a full disk, and exits a little later. */

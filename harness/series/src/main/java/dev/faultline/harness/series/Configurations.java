@@ -11,6 +11,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.CrashCheck;
@@ -186,12 +187,20 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     List<FaultStep> steps = new ArrayList<>(run.plan().steps());
     List<String> nodes = run.scenario().cluster().nodeNames();
     if (kinds.contains(Conditions.POWER_LOSS)) {
-      run.plan().steps().forEach(step -> crashBeforeNextWrite(step).ifPresent(steps::add));
       for (PowerFailure each : description.powerFailures()) {
         Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, each.timeNanos() / 1_000_000)));
         killOf(each.nodes(), nodes)
             .ifPresent(kill ->
                 steps.add(new FaultStep("restart-" + steps.size(), time, RESTART_TIME, kill)));
+      }
+      if (RunSetup.hasSimulator(run.scenario(), Simulator::runsPrograms)) {
+        steps.addAll(
+            steps.stream()
+                .filter(step ->
+                    !run.plan().steps().contains(step)
+                        || kindsOf(step.fault()).contains(Conditions.POWER_LOSS))
+                .map(Configurations::crashBeforeNextWrite)
+                .toList());
       }
     }
     steps.replaceAll(step -> withKillFor(kinds, step, nodes));
@@ -208,10 +217,10 @@ public record Configurations(Map<String, GivenOptions> byKey) {
   }
 
   /**
-   * A power loss at a call may undo the last write, and then leaves what a kill before that write
-   * would. A crash at the same call leaves more, so such a kill must follow it.
+   * A power loss may undo a write that is in progress, and then leaves what a kill before that
+   * write would. A kill at the same moment leaves more, so one before a write follows it.
    */
-  private static Optional<FaultStep> crashBeforeNextWrite(FaultStep step) {
+  private static FaultStep crashBeforeNextWrite(FaultStep step) {
     Failpoint crash =
         new Failpoint(
             Failpoint.Action.CRASH,
@@ -222,11 +231,8 @@ public record Configurations(Map<String, GivenOptions> byKey) {
             Optional.empty(),
             Optional.empty());
     Trigger afterStep = new Trigger.After(new Trigger.FaultStopped(step.id()), RESTART_TIME);
-    return Optional.ofNullable(step.fault().failpoint())
-        .filter(point -> point.action() == Failpoint.Action.POWER_LOSS)
-        .map(_ ->
-            new FaultStep(step.id() + "-again", afterStep, step.duration(), step.fault())
-                .withFailpoint(crash));
+    Fault fault = Fault.of(crash, step.fault().nodes().stream().limit(1).toList());
+    return new FaultStep(step.id() + "-again", afterStep, RESTART_TIME, fault);
   }
 
   private static Optional<Fault> killOf(List<String> targets, List<String> nodes) {
