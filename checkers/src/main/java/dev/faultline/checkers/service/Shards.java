@@ -12,7 +12,7 @@ import java.util.Set;
  * that it served last. All nodes answer for a key until one has served it.
  */
 final class Shards {
-  /** What the nodes have done with one key, or with one value of a declared argument. */
+  /** The outcomes of one key, or of one value of a declared argument. */
   private static final class Shard {
     /** Empty until a node has served it. */
     String lastServer = "";
