@@ -51,7 +51,11 @@ public final class RecoveryView {
   /** The error code with which each of the others refused it then. */
   private final Map<String, String> probeRefusals = new HashMap<>();
 
+  /** The nodes that gave the workload that error too, after writes and before any fault. */
+  private final Set<String> selectiveNodes = new HashSet<>();
+
   private boolean isSharded;
+  private boolean haveFaultsBegun;
 
   /** When each node first gave each level of service to the workload's clients after healing. */
   private final Map<Service, Long> servedNanos = new LinkedHashMap<>();
@@ -87,12 +91,18 @@ public final class RecoveryView {
 
   void faultsBegin() {
     baseline.faultsBegin();
+    haveFaultsBegun = true;
   }
 
   /** Adds an operation of the workload. */
   void add(long nowNanos, long invokedNanos, Declared operation, Reply reply) {
     if (healedNanos == Long.MAX_VALUE) {
       baseline.observe(nowNanos, invokedNanos, operation, reply);
+      if (!haveFaultsBegun
+          && isAsAtStart(reply)
+          && baseline.servedAt(reply.node(), ServiceLevel.WRITES)) {
+        selectiveNodes.add(reply.node());
+      }
     } else if (invokedNanos >= healedNanos) {
       servedNanos.putIfAbsent(new Service(reply.node(), reply.levelShown(operation)), nowNanos);
       driverErrors.observe(nowNanos, reply, operation.isReadOnly());
@@ -103,6 +113,10 @@ public final class RecoveryView {
         }
       }
     }
+  }
+
+  private boolean isAsAtStart(Reply reply) {
+    return reply.code().equals(probeRefusals.get(reply.node()));
   }
 
   void add(long now, Fact fact) {
@@ -247,7 +261,7 @@ public final class RecoveryView {
               "no such operation succeeded earlier in the run either"));
     }
     List<String> unchanged =
-        nodesOf(probes, each -> each.code().equals(probeRefusals.get(each.node())));
+        nodesOf(probes, each -> selectiveNodes.contains(each.node()) && isAsAtStart(each));
     return unchanged.containsAll(failed) && probes.replies().stream().anyMatch(Reply::isOk)
         ? Optional.of(
             Excuse.Kind.NEVER_SERVED.because(

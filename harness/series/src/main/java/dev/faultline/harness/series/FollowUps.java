@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +67,7 @@ final class FollowUps {
   private final Set<Integer> examined = new HashSet<>();
   private final Set<Signature> examinedFindings = new HashSet<>();
   private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
-  private final Multiset<Set<String>> examinedCheckers = HashMultiset.create();
+  private final Multiset<List<String>> examinedCheckers = HashMultiset.create();
   private final Multiset<Signature> disputes = HashMultiset.create();
   private final Set<Signature> seen = new HashSet<>();
   private int checkedFailures;
@@ -287,10 +286,12 @@ final class FollowUps {
   }
 
   /** Checkers count violations differently. Cycles, for example, hardly grow with lost writes. */
-  private static Set<String> checkersOf(Failure failure) {
+  private static List<String> checkersOf(Failure failure) {
     return failure.symptoms().stream()
         .map(each -> each.kind().checker())
-        .collect(Collectors.toSet());
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private static List<Object> classOf(Failure failure) {

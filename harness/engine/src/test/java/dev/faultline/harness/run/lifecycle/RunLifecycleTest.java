@@ -289,7 +289,6 @@ class RunLifecycleTest {
     "WEE, EEE, the last probe could not write through n1 (it only follows)",
     "WEE, -WE, the last probe could not read through n1 (no answer in time)",
     "WEE, WE-, the last probe could not read through n3 (no answer in time)",
-    "-WW, -WW,",
     "-WW, -WE, the last probe could not write through n3 (it only follows)",
     "W--, -W-,"
   })
@@ -302,6 +301,16 @@ class RunLifecycleTest {
       assertThat(said(Phase.UNRECOVERED, Phase.UNMET_CONDITION)).isEqualTo(Json.of(missing));
       assertThat(verdict()).isEqualTo(Verdict.invalid());
     }
+  }
+
+  @Test
+  void aNodeThatNeverServesNeedNotRecoverButIsReported() throws Exception {
+    leadWithChange(KILL_ONE, "-WW", Duration.ofSeconds(5), "-WW");
+    assertThat(phases()).contains("recovered");
+    assertThat(verdict())
+        .isInstanceOf(Verdict.Unknown.class)
+        .asString()
+        .contains("through n1 never succeeded");
   }
 
   @Test
