@@ -217,7 +217,7 @@ final class Attribution {
     if (others.isEmpty()) {
       return;
     }
-    withOnly(needs, 0).ifPresent(this::record);
+    replayWithOnly(needs);
     Conditions proven = needs;
     if (exceeds(arm(needs))) {
       for (Conditions kind : others) {
@@ -243,6 +243,11 @@ final class Attribution {
                 true))) {
       recordNeeds(proven);
     }
+  }
+
+  /** Records whether the harm remains with only the faults of these {@code kinds}. */
+  void replayWithOnly(Conditions kinds) throws IOException, EnvironmentException {
+    withOnly(kinds, 0).ifPresent(this::record);
   }
 
   private static Conditions kindsOf(List<Signature> findings) {

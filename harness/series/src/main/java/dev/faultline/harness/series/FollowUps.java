@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -126,7 +127,7 @@ final class FollowUps {
   /** Examines failures and tests fixes, until the budget is spent or {@code stop} completes. */
   void execute(CompletableFuture<?> stop) throws IOException, EnvironmentException {
     Retests retests = new Retests(series, replays, () -> hasTime() ? maxRuns() - usedRuns() : 0);
-    examine(retests.awaitFix() ? maxRuns() / 2 : maxRuns(), stop);
+    examine(() -> retests.awaitFix() ? maxRuns() / 2 : maxRuns(), stop);
     startNanos = System.nanoTime();
     if (series.isFirstShard()) {
       retests.execute(stop);
@@ -134,7 +135,7 @@ final class FollowUps {
     elapsedNanos += System.nanoTime() - startNanos;
     // A fixed finding no longer explains the failures that remain.
     checkedFailures = 0;
-    examine(maxRuns(), stop);
+    examine(this::maxRuns, stop);
   }
 
   private long maxRuns() {
@@ -215,7 +216,7 @@ final class FollowUps {
    * The most suspicious failure comes first, but each mixture of faults and each checker has its
    * turn.
    */
-  private void examine(long maxRuns, CompletableFuture<?> stop)
+  private void examine(LongSupplier maxRuns, CompletableFuture<?> stop)
       throws IOException, EnvironmentException {
     nameNewFailures();
     List<Failure> failures = observed.failures();
@@ -247,7 +248,7 @@ final class FollowUps {
               || (priority.applyAsDouble(next) >= ALARMING_EXCESS
                   && examined.size() < MAX_ALARMS + disputes.size() + examinedFindings.size());
       startNanos = System.nanoTime();
-      if (!hasTime() || !(isAlarming || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns)) {
+      if (!hasTime() || !(isAlarming || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns.getAsLong())) {
         return;
       }
       suspicions.remove(next);
@@ -311,6 +312,9 @@ final class FollowUps {
     attribution.checkNeedsOf(
         finding,
         entry.filter(Ledger.Entry::isReplayed).isPresent() || shown().anyMatch(finding::equals));
+    if (!observed.shows(finding)) {
+      attribution.replayWithOnly(finding.needs().kinds()); // Otherwise it would need retests.
+    }
     // A finding from that replay may explain the other violations.
     elapsedNanos += System.nanoTime() - startNanos;
     nameNewFailures();
