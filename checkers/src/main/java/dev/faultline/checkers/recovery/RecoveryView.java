@@ -55,7 +55,6 @@ public final class RecoveryView {
   private final Set<String> selectiveNodes = new HashSet<>();
 
   private boolean isSharded;
-  private boolean haveFaultsBegun;
 
   /** When each node first gave each level of service to the workload's clients after healing. */
   private final Map<Service, Long> servedNanos = new LinkedHashMap<>();
@@ -91,14 +90,13 @@ public final class RecoveryView {
 
   void faultsBegin() {
     baseline.faultsBegin();
-    haveFaultsBegun = true;
   }
 
   /** Adds an operation of the workload. */
   void add(long nowNanos, long invokedNanos, Declared operation, Reply reply) {
     if (healedNanos == Long.MAX_VALUE) {
       baseline.observe(nowNanos, invokedNanos, operation, reply);
-      if (!haveFaultsBegun
+      if (!baseline.faultsBegan()
           && isAsAtStart(reply)
           && baseline.servedAt(reply.node(), ServiceLevel.WRITES)) {
         selectiveNodes.add(reply.node());

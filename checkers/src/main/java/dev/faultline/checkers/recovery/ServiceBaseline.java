@@ -112,6 +112,10 @@ final class ServiceBaseline {
         .add(reply.node(), attempt, reply.levelShown(operation) != ServiceLevel.NONE);
   }
 
+  boolean faultsBegan() {
+    return faultsBegan;
+  }
+
   void faultsBegin() {
     faultsBegan = true;
   }

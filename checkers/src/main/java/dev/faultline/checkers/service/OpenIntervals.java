@@ -45,16 +45,20 @@ public record OpenIntervals(ServiceView view) {
   }
 
   /**
-   * Returns the gaps whose last request should be sent again: those of kinds, a few values and all
-   * keys. The final reads have covered the arguments of reads.
+   * Returns the gaps whose last request should be sent again: those of kinds, a few values, all
+   * keys, and nodes that may be followers. The final reads have covered the arguments of reads.
    */
   public Stream<Gap> toRepeat(long nanos) {
     Stream<Gap> values =
         view.kinds.values().stream()
             .filter(kind -> kind.relapses >= TESTED_VALUES)
             .flatMap(kind -> worstFirst(kind.gaps(), Scope.VALUE).limit(TESTED_VALUES));
-    return Stream.concat(
-        Stream.concat(ofKinds(nanos), values), worstFirst(view.gaps(Scope.KEY), Scope.KEY));
+    Stream<Gap> refusals =
+        view.kinds.values().stream()
+            .filter(kind -> kind.latestGapSince(nanos).isEmpty())
+            .flatMap(kind -> kind.latestRefusal().stream());
+    return Stream.of(ofKinds(nanos), values, worstFirst(view.gaps(Scope.KEY), Scope.KEY), refusals)
+        .flatMap(gaps -> gaps);
   }
 
   private Stream<Gap> ofKinds(long nanos) {
@@ -72,6 +76,11 @@ public record OpenIntervals(ServiceView view) {
   /** Returns whether each node needs a request for its own shard in order to close {@code gap}. */
   public boolean needsOwnShards(Gap gap) {
     return !gap.subject.isArgument() && view.shards.isSharded(gap.lastFailure());
+  }
+
+  /** Returns whether a node may go on refusing the kind of {@code gap} only if a leader serves it. */
+  public boolean mayBeLeftToLeader(Gap gap) {
+    return !gap.subject.isArgument() && gap.subject.kind.latestRefusal().isPresent();
   }
 
   /** Returns whether everything that the workload often does has worked since {@code nanos}. */

@@ -133,11 +133,16 @@ final class OperationKind {
             !worksSince(hasOneNode ? Math.min(nanos, gap.lastFailure().completedNanos()) : nanos));
   }
 
-  /** A kind can be too rare to show that several nodes serve it, as they serve another kind. */
+  /** Returns the latest gap of a node that must serve this kind, unless only a leader does. */
+  Optional<Gap> latestRefusal() {
+    return nodeGaps()
+        .filter(gap -> gap.subject.failuresInHealthyCluster > 0)
+        .max(Comparator.comparingLong(gap -> gap.lastFailure().invokedNanos()));
+  }
+
+  /** If several nodes serve the request that a node refuses, that is no refusal by a follower. */
   private boolean isOfPeer(Gap gap) {
-    return servingNodes.count() == 1
-        && !servingNodes.mayBeFollowerRefusal(gap.lastFailure())
-        && allKinds.stream().anyMatch(kind -> kind.servingNodes.count() > 1);
+    return gap.subject.failuresInHealthyCluster > 0 && servingNodes.haveServedRetriesTogether();
   }
 
   private Stream<Gap> nodeGaps() {
@@ -158,6 +163,6 @@ final class OperationKind {
         .filter(gap ->
             gap.subject.scope != Scope.NODE
                 || !hasEnoughNodesSince(gap.startNanos)
-                || (gap.retries > 0 && isOfPeer(gap)));
+                || isOfPeer(gap));
   }
 }

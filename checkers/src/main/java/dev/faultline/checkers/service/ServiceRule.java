@@ -32,6 +32,9 @@ public final class ServiceRule {
   /** Values that fail at random succeed again more often than once in this many repeats. */
   private static final int REPEATS_PER_RECOVERY = 10;
 
+  private static final String WITNESS_ADVICE =
+      "; if that is intended, list the node under 'witnesses' or 'non-voters' in the system file";
+
   private ServiceRule() {}
 
   /** Returns the property of service that {@code history} fails to show, if any. */
@@ -97,11 +100,11 @@ public final class ServiceRule {
             Property.notShown(
                 propertyName(gap.example().kind()),
                 Cause.UNAVAILABLE,
-                "%s never succeeded, although other nodes served it; %s failed, such as %s; if that is intended, list the node under 'witnesses' or 'non-voters' in the system file"
+                "%s never succeeded, although other nodes served it; %s failed, such as %s%s"
                     .formatted(
                         gap,
                         Plurals.of(gap.failures, "attempt"),
-                        gap.describeErrors(gap.example()))));
+                        gap.describeErrors(gap.example()), WITNESS_ADVICE)));
   }
 
   private static boolean isNemesis(History history, int index, String function) {
@@ -200,6 +203,11 @@ public final class ServiceRule {
   private static String advice(ServiceView view, Gap gap, Attempt last) {
     if (last.code().equals("http-429")) {
       return "; if that is a rate limit, lower --rate";
+    }
+    if (gap.subject.scope == Scope.NODE
+        && !gap.subject.hasAnswered
+        && gap.subject.kind.servingNodes.haveServedRetriesTogether()) {
+      return WITNESS_ADVICE;
     }
     boolean refusesSelectively = !last.isUnanswered() && gap.subject.kind.relapses >= MIN_RETRIES;
     return refusesSelectively

@@ -5,6 +5,7 @@ import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.checkers.service.Subject.Scope;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -62,6 +63,7 @@ public final class ServiceView {
   @Nullable FollowUp followUp;
 
   private final Outages outages = new Outages();
+  private final ReportedRoles roles = new ReportedRoles();
   Shards shards = new Shards(List.of());
   private List<String> specialNodes = List.of();
 
@@ -75,6 +77,7 @@ public final class ServiceView {
   public Optional<Attempt> add(Event event) {
     if (!activeFaults.isEmpty()) {
       hangs.disturbed(nowNanos);
+      roles.disturbed();
     }
     nowNanos = event.timeNanos();
     if (event.isNemesis()) {
@@ -109,6 +112,7 @@ public final class ServiceView {
         outages.interruptions.removeIf(Gap::isOpen); // Another property reports these.
       }
       case Fact.FUNCTION -> Fact.read(event.value(), DivisionOfWork.class).ifPresent(this::declare);
+      case StateSample.FUNCTION -> roles.add(StateSample.of(event.value()), nowNanos);
       case "leader" -> hangs.disturbed(nowNanos);
       case ServiceEvents.DISTURBANCES -> outages.addDisturbances(event.value(), nowNanos);
       default -> {}
@@ -137,6 +141,7 @@ public final class ServiceView {
   /** Notes that {@code next} begins or, if it is null, that the current follow-up ends. */
   public void setFollowUp(@Nullable FollowUp next) {
     followUp = next;
+    kinds.values().forEach(kind -> kind.servingNodes.beginFollowUp());
     // The hangs that raised a suspicion must not also confirm it.
     hangs =
         new Hangs(
@@ -192,7 +197,10 @@ public final class ServiceView {
       wasReliable |=
           firstStreaks.merge(success.node(), 1, Integer::sum) >= MIN_SUCCESSES_OF_RELIABLE_NODE;
     }
-    if (!success.invocation().isNemesis()) {
+    if (success.invocation().isNemesis()) {
+      kind.servingNodes.retrySucceeded(success.node());
+    } else {
+      roles.succeeded(kind, success);
       kind.servingNodes.succeeded(
           success,
           node -> nodesThatWrote.contains(node) || (isReadOnly && nodesThatRead.contains(node)));
@@ -229,7 +237,7 @@ public final class ServiceView {
     node.streak = failure.foundLockHeld() ? node.streak : 0;
     firstStreaks.replace(failure.node(), Integer.MIN_VALUE);
 
-    kind.servingNodes.failed(failure);
+    kind.servingNodes.failed();
     List<String> description = failure.describe();
     Gap nodeGap = node.failed(failure, description);
     node.servedBeforeFailureNanos = anyKind.node(failure.node()).lastSuccessNanos;

@@ -25,11 +25,12 @@ final class ServingNodes {
 
   private Turns withoutFailure = new Turns();
 
-  /** Whether each error code first appeared after the nodes had taken several turns without it. */
-  private final Map<String, Boolean> isLateByErrorCode = new LinkedHashMap<>();
+  /** The node of each turn among the requests that the current follow-up has sent again. */
+  private final List<String> retryTurns = new ArrayList<>();
 
   private final Set<String> allNodes = new LinkedHashSet<>();
-  private long totalTurns;
+  private boolean hasLeaderServed;
+  private boolean hasFollowerServed;
   private int count = 1;
 
   void succeeded(Attempt success, Predicate<String> servedBeforeFaults) {
@@ -38,7 +39,6 @@ final class ServingNodes {
     }
     turns.add(success);
     allNodes.add(success.node());
-    totalTurns++;
     // A rare kind has few turns in the window. If only a leader served it, attempts would fail.
     require(withoutFailure.add(success.node()), servedBeforeFaults);
     while (turns.size() > MAX_TURNS
@@ -70,18 +70,33 @@ final class ServingNodes {
     }
   }
 
-  void failed(Attempt failure) {
-    isLateByErrorCode.putIfAbsent(failure.code(), totalTurns >= allNodes.size() + Turns.OF_PEERS);
+  void failed() {
     withoutFailure = new Turns();
+  }
+
+  /** A kind that both a leader and a follower have served needs no turns to show two nodes. */
+  void servedAs(boolean isLeader) {
+    hasLeaderServed |= isLeader;
+    hasFollowerServed |= !isLeader;
+    count = Math.max(count, hasLeaderServed && hasFollowerServed ? 2 : 1);
   }
 
   int count() {
     return count;
   }
 
-  /** A follower's refusal would have appeared before the nodes had taken several turns. */
-  boolean mayBeFollowerRefusal(Attempt failure) {
-    return !allNodes.contains(failure.node())
-        || !isLateByErrorCode.getOrDefault(failure.code(), false);
+  void beginFollowUp() {
+    retryTurns.clear();
+  }
+
+  void retrySucceeded(String node) {
+    if (retryTurns.isEmpty() || !retryTurns.getLast().equals(node)) {
+      retryTurns.add(node);
+    }
+  }
+
+  /** Returns whether one node has served the follow-up both before and after another node did. */
+  boolean haveServedRetriesTogether() {
+    return retryTurns.stream().distinct().count() < retryTurns.size();
   }
 }

@@ -10,9 +10,11 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.StateSample;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -169,6 +171,36 @@ class GeneratedOutagesTest {
       }
     }
     assertThat(wrong).isEmpty();
+  }
+
+  /**
+   * The lead passes from n0 to n1 at second 10, and n0 then refuses a rare query. That is an outage
+   * only if n1 had served it as a follower. With {@code lagMillis}, both nodes report the change
+   * late, after a fault.
+   */
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 0", "false, 900"})
+  void reportedRolesShowWhetherAFollowerMustServe(boolean followersServe, int lagMillis) {
+    List<Event> events = new ArrayList<>();
+    Json fault = new Json.Obj(Map.of("id", Json.of("f1")));
+    if (lagMillis > 0) {
+      events.addAll(List.of(nemesis(9_000, "start", fault), nemesis(11_001, "stop", fault)));
+    }
+    for (int now = 0; now < 40_000; now += 250) {
+      for (int node = 0; node < 2; node++) {
+        String role = node == (now < 10_000 + lagMillis ? 0 : 1) ? "leader" : "follower";
+        Json sample = new Json.Obj(Map.of("node", Json.of("n" + node), "role", Json.of(role)));
+        events.add(nemesis(now, StateSample.FUNCTION, sample));
+      }
+      // Before the change, the nodes take too few turns to show that both serve.
+      int node = now < 10_000 ? now / 5_000 : now / 250 % 2;
+      boolean serves = now < 10_000 ? node == 0 || followersServe : node == 1;
+      Event call = invocation(now + 100, 0, "read", "k" + now, Json.NULL, "n" + node);
+      Event end = serves ? call.ok(Json.NULL) : call.fail(new OperationError("http-503", "", true));
+      events.addAll(List.of(call, end.at((now + 101) * MILLISECOND)));
+    }
+
+    assertThat(detailOf(events)).matches(followersServe ? ".*read through n0 kept failing.*" : "");
   }
 
   /** Two nodes serve, and n2 refuses reads, writes or both until {@code untilSecond}. */

@@ -71,9 +71,10 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isZero();
   }
 
-  @Test
-  void aNodeThatStopsAnsweringARareQueryIsNotTakenForAFollower() throws IOException {
-    GeneratedCase generated = new GeneratedCase(93_450_394, directory);
+  @ParameterizedTest
+  @ValueSource(longs = {93_450_394, 77_420_151})
+  void aNodeThatStopsAnsweringARareQueryIsNotTakenForAFollower(long seed) throws IOException {
+    GeneratedCase generated = new GeneratedCase(seed, directory);
 
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }

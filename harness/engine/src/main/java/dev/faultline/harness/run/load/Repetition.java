@@ -11,6 +11,7 @@ import dev.faultline.workloads.objects.ObjectOperation;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a failed request through one node after the other, until its gap closes or the time is up.
+ * While a node refuses, each of the others is asked, which shows whether only a leader serves it.
  * In a sharded system, once one node serves it, the others get a request that they have served.
  * Nothing else is sent meanwhile. Confined to the scheduler's thread.
  */
@@ -46,7 +48,9 @@ final class Repetition {
   private final Set<String> silentNodes = new LinkedHashSet<>();
   private int rounds;
   private boolean mayHaveTakenEffect;
-  private boolean wasServed;
+
+  /** The node of each success. */
+  private final List<String> servers = new ArrayList<>();
 
   /** Whether the key must first get the value that a compare-and-set expects. */
   private boolean needsExpectedValue;
@@ -95,7 +99,8 @@ final class Repetition {
   }
 
   private void next() {
-    if (followUp.isCancelled() || gap.isClosedSince(startNanos)) {
+    boolean isComparingNodes = !round.isEmpty() && followUp.open.mayBeLeftToLeader(gap);
+    if (followUp.isCancelled() || (gap.isClosedSince(startNanos) && !isComparingNodes)) {
       gaveUp.complete(false);
     } else if (round.isEmpty()) {
       boolean isLate = scheduler.nowNanos() - startNanos >= followUp.limit.toNanos() / 2;
@@ -103,7 +108,7 @@ final class Repetition {
     } else {
       String node = round.remove();
       Operation operation =
-          wasServed && followUp.open.needsOwnShards(gap)
+          !servers.isEmpty() && followUp.open.needsOwnShards(gap)
               ? Objects.requireNonNullElse(followUp.served.get(original.kind(), node), failed)
               : failed;
       clients.attempt(
@@ -128,12 +133,15 @@ final class Repetition {
       needsExpectedValue = true;
     } else if (error == null || isRejection(error)) {
       mayHaveTakenEffect = true;
-      wasServed = true;
+      servers.add(node);
       record(operation, attempt, null);
       if (gap.needsStreak()) {
         round.addFirst(node);
       } else {
-        failingNodes.remove(node);
+        // If the first server still serves after another did, the leader has not simply changed.
+        if (failingNodes.remove(node) && !node.equals(servers.getFirst()) && followUp.open.mayBeLeftToLeader(gap)) {
+          round.addFirst(servers.getFirst());
+        }
       }
     } else {
       record(operation, attempt, error);
