@@ -104,16 +104,19 @@ final class OperationKind {
   }
 
   /**
-   * Like {@link #hasEnoughNodesSince}, but also counts what may be a new leader: a node that
-   * refused this kind, has served another since {@code nanos}, and has not been asked again.
+   * Returns whether enough nodes may have taken the place of the one that has {@code gap}. Those
+   * that have not been asked again count if they served after it did, or if they may be a new
+   * leader: they refused this kind, and have served another since the gap began.
    */
-  boolean mayHaveEnoughNodesSince(long nanos) {
+  boolean mayHaveReplaced(Gap gap) {
+    long nanos = gap.startNanos;
     return nodes.values().stream()
             .filter(node ->
                 node.lastSuccessNanos >= nanos
-                    || (node.gap != null
-                        && node.servedBeforeFailureNanos < nanos
-                        && anyKindThrough(node.gap).lastSuccessNanos >= nanos))
+                    || (node.gap == null
+                        ? node.lastSuccessNanos > gap.subject.lastSuccessNanos
+                        : node.servedBeforeFailureNanos < nanos
+                            && anyKindThrough(node.gap).lastSuccessNanos >= nanos))
             .count()
         >= servingNodes.count();
   }

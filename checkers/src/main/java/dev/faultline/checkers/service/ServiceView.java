@@ -252,7 +252,7 @@ public final class ServiceView {
     }
     if (nodeGap != null && !isDisturbed) {
       boolean isReplaced =
-          !shards.isSharded(failure) && kind.mayHaveEnoughNodesSince(nodeGap.startNanos);
+          !shards.isSharded(failure) && kind.mayHaveReplaced(nodeGap);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {

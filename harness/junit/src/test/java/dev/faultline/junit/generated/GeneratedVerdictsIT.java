@@ -79,6 +79,13 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isEqualTo(2);
   }
 
+  @Test
+  void aFormerLeaderIsNotBlamedWhileNoClientAsksItsSuccessor() throws IOException {
+    GeneratedCase generated = new GeneratedCase(88_530_208, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
   /** Roaming clients leave the node; mostly final reads hang; all clients hang across a fault. */
   @ParameterizedTest
   @ValueSource(longs = {48_120_033, 48_120_160, 49_121_624})
