@@ -25,7 +25,7 @@ final class HuntScreen implements HuntDisplay, AutoCloseable {
   private long lastReportNanos = System.nanoTime();
   private final SilenceTimer silence =
       new SilenceTimer(Duration.ofNanos(LINE_INTERVAL_NANOS), this::showSlowRun);
-  private volatile boolean hasFinishedRun;
+  private volatile String activity = "waiting for the first run, which also loads the programs";
   private @Nullable GracefulExit exit;
 
   HuntScreen(RunOutput output) {
@@ -56,11 +56,7 @@ final class HuntScreen implements HuntDisplay, AutoCloseable {
   }
 
   private void showSlowRun(Duration waited) {
-    showProgress(
-        (hasFinishedRun
-                ? "waiting for the next run to finish (%s)"
-                : "waiting for the first run, which also loads the programs (%s)")
-            .formatted(Times.duration(waited.toNanos())));
+    showProgress("%s (%s)".formatted(activity, Times.duration(waited.toNanos())));
   }
 
   private synchronized void showProgress(String line) {
@@ -78,15 +74,22 @@ final class HuntScreen implements HuntDisplay, AutoCloseable {
   }
 
   @Override
-  public void runEnded(HuntRecord.Totals totals) {
+  public void runEnded(HuntRecord record) {
     silence.reset();
-    hasFinishedRun = true;
     long now = System.nanoTime();
     boolean redraws = output.mode() == ProgressMode.live;
     if (now - lastReportNanos >= (redraws ? REDRAW_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
       lastReportNanos = now;
-      showProgress(HuntSummary.progressLine(totals));
+      showProgress(HuntSummary.progressLine(record));
     }
+  }
+
+  @Override
+  public void setReplaying(boolean isReplaying) {
+    activity =
+        isReplaying
+            ? "replaying failures, to tell findings apart and test fixes"
+            : "waiting for the next run to finish";
   }
 
   @Override

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * arrives on night 4. It differs in its harm or its trigger, or harms more keys. On night 6 it is
  * fixed, made rarer, or merely put out of reach by a slower build. A known bug that hides behind
  * the other is fixed then too. Every fourth week has two more, long nights, so that they can
- * confirm a fix. In some campaigns, night 5 is killed or lacks a part of the matrix. Like a user,
+ * confirm a fix. In some campaigns, night 5 is killed or lacks a part of the matrix. In two
+ * weeks of five, the simulator also pauses and restarts nodes outside the plan. Like a user,
  * the week reads the terminal and accepts what the known bugs cause.
  */
 final class GeneratedWeek {
@@ -104,7 +105,6 @@ final class GeneratedWeek {
           "--duration=6s",
           "--every=3s",
           "--fault-duration=500ms",
-          "--without=clock-jump,targeted-faults,power-loss,disk-errors,crash-after-write,stall",
           "--threads=1",
           "--progress=none");
   private static final String CAMPAIGN =
@@ -291,6 +291,10 @@ final class GeneratedWeek {
                     "--regressions=" + directory.resolve(random.nextInt() + ".txt"))
                 : List.of("campaign", directory.resolve("nightly.yaml").toString()));
     words.addAll(SCENARIO);
+    // The store would take a jump of its monotonic clock, or a stall, for another fault.
+    words.add(
+        "--without=clock-jump,stall"
+            + (seed % 5 < 2 ? "" : ",targeted-faults,power-loss,disk-errors,crash-after-write"));
     words.addAll(List.of("--runs=" + runs, "--nodes=" + nodes));
     words.addAll(List.of("--arguments=" + build.argument, "--seed=" + random.nextInt(1 << 30)));
     return words;

@@ -16,7 +16,10 @@ public interface HuntDisplay {
   /** Called before the first run. From then on, {@code interrupt} ends the hunt with a result. */
   default void runsStarted(Runnable interrupt) {}
 
-  default void runEnded(HuntRecord.Totals totals) {}
+  default void runEnded(HuntRecord record) {}
+
+  /** Called before and after the replays that name findings and test fixes. */
+  default void setReplaying(boolean isReplaying) {}
 
   default void runsEnded() {}
 

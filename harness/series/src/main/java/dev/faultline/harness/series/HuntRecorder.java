@@ -65,7 +65,8 @@ final class HuntRecorder implements Hunt.Listener {
       display.printLine(HuntSummary.findingLine(run.number(), run.summary()));
     }
     recordElapsed();
-    display.runEnded(hunt.record().totals());
+    display.runEnded(hunt.record());
+    display.setReplaying(true);
     night.series.runsAdded();
     if (System.nanoTime() - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
       save();
@@ -76,6 +77,7 @@ final class HuntRecorder implements Hunt.Listener {
       night.series.followUp(stop);
       nextFollowUp = elapsed.plus(limit).dividedBy(2); // For the failures that are still to come.
     }
+    display.setReplaying(false);
   }
 
   @Override
@@ -87,6 +89,7 @@ final class HuntRecorder implements Hunt.Listener {
   /** Called after the last run. */
   void end() throws IOException, EnvironmentException {
     night.sampleCoverage(cores.getAsInt(), /* isLast= */ true);
+    display.setReplaying(true);
     night.series.followUp(stop);
   }
 

@@ -369,7 +369,7 @@ public record HuntSummary(
         .closestApproaches()
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
-    lines.add(progressLine(totals));
+    lines.add(progressLine(record));
     if (isDetailed && record.evidence().inconclusive() > 0) {
       lines.add(
           NumberText.count(record.evidence().inconclusive(), "run")
@@ -449,12 +449,14 @@ public record HuntSummary(
   }
 
   /** Returns the line that counts the runs so far and their verdicts. */
-  public static String progressLine(HuntRecord.Totals totals) {
-    return "%s in %s: %s failed, %s inconclusive"
+  public static String progressLine(HuntRecord record) {
+    HuntRecord.Totals totals = record.totals();
+    return "%s in %s: %s failed%s, %s inconclusive"
         .formatted(
             NumberText.count(totals.runs(), "run"),
             Times.duration(Duration.ofMillis(totals.elapsedMillis()).toNanos()),
             NumberText.count(totals.invalidRuns()),
+            record.acceptedRuns().isEmpty() ? "" : " besides accepted findings",
             NumberText.count(totals.unknownRuns()));
   }
 }
