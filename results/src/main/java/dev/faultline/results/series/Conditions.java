@@ -98,6 +98,12 @@ public record Conditions(@JsonValue List<String> names) {
         .anyMatch(phase -> phase.name().equals(Phase.POWER_FAILED) && phase.event() <= end)) {
       names.addAll(List.of(POWER_LOSS, KILL));
     }
+    UnplannedFault.factsIn(history)
+        .forEach((event, fault) -> {
+          if (event <= end) {
+            names.add(fault.kind());
+          }
+        });
     DiskLosses losses = DiskLosses.beforeViolation(history, results);
     if (losses.needsPosix()) {
       names.add("posix-only-loss"); // Accepting it must not accept a loss on a real file system.

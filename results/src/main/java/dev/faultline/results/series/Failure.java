@@ -78,7 +78,7 @@ public record Failure(
                     runs,
                     null,
                     new Example(
-                        reproducer.after(context.powerFailures()),
+                        reproducer.after(context.unplannedFaults()),
                         context.extentOf(harm, group),
                         context.fileSystems(),
                         failures.isEmpty()

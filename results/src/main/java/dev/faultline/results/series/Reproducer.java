@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import dev.faultline.results.PowerFailure;
 import dev.faultline.results.migration.EarlierOptions;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param options what it adds to that configuration, at least its seed
  * @param leftOut the kinds of fault that are removed from its plan
  * @param variation the number of a variation with other random choices and timing; 0 for none
- * @param powerFailures those that the simulator injected outside the plan
+ * @param unplannedFaults those that the simulator injected outside the plan
  */
 public record Reproducer(
     String configuration,
@@ -29,7 +28,7 @@ public record Reproducer(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<PowerFailure> powerFailures) {
+        List<UnplannedFault> unplannedFaults) {
   private static final List<String> NIGHTLY_OPTIONS =
       List.of(
           "seed",
@@ -57,7 +56,7 @@ public record Reproducer(
 
   /** Returns the variation {@code number} of the original run, without these kinds of fault. */
   public Reproducer varied(Conditions kinds, int number) {
-    return new Reproducer(configuration, options, kinds, number, powerFailures);
+    return new Reproducer(configuration, options, kinds, number, unplannedFaults);
   }
 
   /** Returns this variation without these further kinds of fault. */
@@ -65,8 +64,8 @@ public record Reproducer(
     return varied(leftOut.plus(kinds), variation);
   }
 
-  /** Records the power failures of the original run, which its variations keep. */
-  Reproducer after(List<PowerFailure> failures) {
+  /** Records the unplanned faults of the original run, which its variations keep. */
+  Reproducer after(List<UnplannedFault> failures) {
     boolean isOriginal = variation == 0 && leftOut.equals(Conditions.NONE);
     return isOriginal ? new Reproducer(configuration, options, leftOut, variation, failures) : this;
   }

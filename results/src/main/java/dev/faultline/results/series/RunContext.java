@@ -8,10 +8,8 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.faults.DiskLosses;
-import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.FileSystemType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.results.PowerFailure;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param system see {@link Signature#system}
  * @param fileSystems those on which its power losses can happen; empty if they lost nothing
  * @param extents by kind of violation; empty if an earlier release stored the run
- * @param powerFailures those outside the plan, if the run had a violation
+ * @param unplannedFaults those outside the plan, if the run had a violation
  */
 @JsonIgnoreProperties("trigger")
 public record RunContext(
@@ -41,7 +39,7 @@ public record RunContext(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<PowerFailure> powerFailures) {
+        List<UnplannedFault> unplannedFaults) {
   static final List<String> ONLY_POSIX = List.of(FileSystemType.POSIX.label());
 
   /** Returns the context of a run of which only the kinds of fault are known. */
@@ -61,7 +59,7 @@ public record RunContext(
         Conditions.of(history, results),
         losses.losses().isEmpty() ? List.of() : fileSystems,
         extents,
-        extents.isEmpty() ? List.of() : PowerFailure.allIn(FaultWindows.of(history)));
+        extents.isEmpty() ? List.of() : UnplannedFault.allIn(history));
   }
 
   /** Returns the extent of {@code harm}. Symptoms that only accompany it may be of another bug. */

@@ -1,5 +1,7 @@
 package dev.faultline.harness.series;
 
+import dev.faultline.nemeses.fault.PartitionShape;
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -24,7 +26,7 @@ import dev.faultline.nemeses.fault.Variant;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
-import dev.faultline.results.PowerFailure;
+import dev.faultline.results.series.UnplannedFault;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Reproducer;
 import java.time.Duration;
@@ -120,8 +122,10 @@ public record Configurations(Map<String, GivenOptions> byKey) {
 
   /** Returns the kinds of fault that {@code run} has planned or left out. */
   Conditions kindsOf(Reproducer run) {
-    return original(run).plan().steps().stream()
-        .map(step -> new Conditions(kindsOf(step.fault())))
+    return Stream.concat(
+            original(run).plan().steps().stream()
+                .map(step -> new Conditions(kindsOf(step.fault()))),
+            plannable(run).map(each -> Conditions.of(each.kind())))
         .reduce(run.leftOut().minus(ALL_FAULTS), Conditions::plus);
   }
 
@@ -152,7 +156,7 @@ public record Configurations(Map<String, GivenOptions> byKey) {
    * @throws UserError if the system no longer supports its options
    */
   Candidate candidate(Reproducer run) {
-    Candidate original = original(run);
+    Candidate original = withPlannedBackground(original(run), run);
     int number = run.variation();
     if (number == 0) {
       return without(original, run);
@@ -187,13 +191,8 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     List<FaultStep> steps = new ArrayList<>(run.plan().steps());
     List<String> nodes = run.scenario().cluster().nodeNames();
     if (kinds.contains(Conditions.POWER_LOSS)) {
-      for (PowerFailure each : description.powerFailures()) {
-        Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, each.timeNanos() / 1_000_000)));
-        killOf(each.nodes(), nodes)
-            .ifPresent(kill ->
-                steps.add(new FaultStep("restart-" + steps.size(), time, RESTART_TIME, kill)));
-      }
       if (RunSetup.hasSimulator(run.scenario(), Simulator::runsPrograms)) {
+        description.unplannedFaults().forEach(each -> addStep(each, nodes, steps));
         steps.addAll(
             steps.stream()
                 .filter(step ->
@@ -208,12 +207,62 @@ public record Configurations(Map<String, GivenOptions> byKey) {
     Candidate smaller =
         run.withoutStepsInSameSetup(stepsOf(kinds, run.plan()))
             .with(weakened.withoutSteps(stepsOf(kinds, weakened)));
-    if (!kinds.contains(Conditions.KILL) && !kinds.contains(Conditions.POWER_LOSS)) {
-      return smaller;
-    }
-    Set<SimulatorFault> disabled = EnumSet.copyOf(RESTARTING_FAULTS);
+    return leavesOutRestarts(description) ? disabling(RESTARTING_FAULTS, smaller) : smaller;
+  }
+
+  private static boolean leavesOutRestarts(Reproducer run) {
+    return !Collections.disjoint(run.leftOut().names(), List.of(Conditions.KILL, Conditions.POWER_LOSS));
+  }
+
+  private static Candidate disabling(List<SimulatorFault> faults, Candidate run) {
+    Set<SimulatorFault> disabled = EnumSet.copyOf(faults);
     disabled.addAll(run.scenario().simulatorFaults().disabled());
-    return smaller.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
+    return run.with(SimulatorFaultOptions.WITHOUT, List.copyOf(disabled));
+  }
+
+  /** Returns those of the in-process simulator. No planned fault equals a program's power loss. */
+  private static Stream<UnplannedFault> plannable(Reproducer run) {
+    return run.unplannedFaults().stream().filter(it -> !it.kind().equals(Conditions.POWER_LOSS));
+  }
+
+  /**
+   * Moves the background faults of nodes into the plan. One option causes several kinds, and one
+   * such fault triggers the next, so only then can one kind be left out alone. Variations need
+   * that too, or the halves of a pair would have different background faults.
+   */
+  private static Candidate withPlannedBackground(Candidate run, Reproducer description) {
+    boolean isNeeded =
+        description.variation() > 0
+            || leavesOutRestarts(description)
+            || plannable(description).anyMatch(it -> description.leftOut().names().contains(it.kind()));
+    if (!isNeeded || !run.isSimulated() || RunSetup.hasSimulator(run.scenario(), Simulator::runsPrograms)) {
+      return run;
+    }
+    List<FaultStep> steps = new ArrayList<>(run.plan().steps());
+    plannable(description)
+        .forEach(each -> addStep(each, run.scenario().cluster().nodeNames(), steps));
+    return disabling(
+        List.of(SimulatorFault.LEADER_CHURN), disabling(RESTARTING_FAULTS, run.with(new FaultPlan(steps))));
+  }
+
+  /** Adds the step that is most like {@code fault}. A power loss becomes a kill. */
+  private static void addStep(UnplannedFault fault, List<String> nodes, List<FaultStep> steps) {
+    Optional<Fault> planned =
+        switch (fault.kind()) {
+          case BackgroundFault.PAUSE ->
+              Optional.of(new Fault(StandardFault.PAUSE, Variant.Target.ONE, fault.nodes()));
+          case BackgroundFault.NETWORK ->
+              Optional.of(
+                  new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_ONE, fault.nodes()));
+          case BackgroundFault.IO_ERROR ->
+              Optional.of(new Fault(StandardFault.DISK, Variant.DiskShape.ERROR, fault.nodes()));
+          default -> killOf(fault.nodes(), nodes);
+        };
+    Trigger time = new Trigger.At(Duration.ofMillis(Math.max(0, fault.timeNanos() / 1_000_000)));
+    Duration length =
+        fault.nanos() == 0 ? RESTART_TIME : Duration.ofMillis(1 + fault.nanos() / 1_000_000);
+    planned.ifPresent(
+        each -> steps.add(new FaultStep("unplanned-" + steps.size(), time, length, each)));
   }
 
   /**

@@ -64,7 +64,7 @@ final class CrashAfterWrite {
                     || (each.condition() == NodeCondition.RUNNING
                         && random.nextDouble() < spreadProbability))
             .toList();
-    affected.forEach(each -> each.crash(NodeCondition.DOWN));
+    affected.forEach(SimulatedHost::crashOutsidePlan);
     affected.forEach(SimulatedHost::start);
   }
 }

@@ -297,18 +297,18 @@ final class NodeIncarnation implements SimulatedMachine {
     }
     if (host.faultRates().occurs(SimulatorFault.POWER_LOSS, random)) {
       lostPowerInSync = true;
-      host.crash(NodeCondition.DOWN);
+      host.crashOutsidePlan();
       return;
     }
     host.disk.completeSyncs();
     busyUntilNanos =
-        Math.max(scheduler.nowNanos(), busyUntilNanos) + host.disk.syncNanos(host.faultRates());
+        Math.max(scheduler.nowNanos(), busyUntilNanos) + host.syncNanos();
   }
 
   @Override
   public void onceDurable(Runnable task) {
     scheduler.after(
-        host.disk.syncNanos(host.faultRates()),
+        host.syncNanos(),
         () -> {
           if (host.isCurrent(this)) {
             host.disk.completeSyncs(); // The disk keeps working while the process is paused.

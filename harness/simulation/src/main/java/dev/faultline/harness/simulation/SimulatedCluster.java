@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.checkers.faults.BackgroundFault;
 import static dev.faultline.nemeses.NodeCondition.ABSENT;
 
 import com.google.common.collect.Maps;
@@ -168,6 +169,7 @@ public final class SimulatedCluster extends VirtualCluster {
   void isolate(SimulatedHost host, boolean dropsOutgoing, boolean dropsIncoming) {
     if (isolatedHost != host) {
       endIsolation();
+      record(BackgroundFault.NETWORK, host, /* isEnd= */ false);
     }
     isolatedHost = host;
     network.isolate(host.name, dropsOutgoing, dropsIncoming);
@@ -182,9 +184,17 @@ public final class SimulatedCluster extends VirtualCluster {
   void endIsolation() {
     if (isolatedHost != null) {
       isolatedHost.traceFault("was reconnected");
+      record(BackgroundFault.NETWORK, isolatedHost, /* isEnd= */ true);
     }
     isolatedHost = null;
     network.endIsolation();
+  }
+
+  /** Adds a fault outside the plan to the history, since a finding may need it. */
+  void record(String kind, SimulatedHost host, boolean isEnd) {
+    if (hosts.size() > 1 || !kind.equals(BackgroundFault.NETWORK)) {
+      events.injected(new BackgroundFault(kind, host.name, isEnd));
+    }
   }
 
   /** Records that a node has reached a coverage point, which may trigger targeted faults. */

@@ -77,19 +77,18 @@ final class SimulatedDisk {
     return journal;
   }
 
-  /**
-   * Returns a random latency for one fsync. May also inject a disk error that affects later
-   * operations.
-   */
-  long syncNanos(SimulatorFaultRates faultRates) {
-    if (faultRates.occurs(SimulatorFault.DISK_ERRORS, random)) {
-      hasInjectedError = true;
-      if (random.nextBoolean()) {
-        directory.failWrites(ENOSPC_MESSAGE);
-      } else {
-        directory.failSyncs(EIO_MESSAGE);
-      }
+  /** Makes later writes or syncs fail, until the disk is repaired. */
+  void injectError() {
+    hasInjectedError = true;
+    if (random.nextBoolean()) {
+      directory.failWrites(ENOSPC_MESSAGE);
+    } else {
+      directory.failSyncs(EIO_MESSAGE);
     }
+  }
+
+  /** Returns a random latency for one fsync. */
+  long syncNanos(SimulatorFaultRates faultRates) {
     long stallNanos =
         faultRates.occurs(SimulatorFault.STALL, random) ? random.nextLong(MAX_STALL_NANOS) : 0;
     return random.nextLong(faultRates.maxSyncNanos())

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.About;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
@@ -154,7 +155,7 @@ final class SimulatedHost implements VirtualCluster.Node {
    * the node after a random delay.
    */
   private void repairDiskAndRestartLater() {
-    crash(NodeCondition.DOWN);
+    crashOutsidePlan();
     disk.repair();
     awaitsRepair = true;
     cluster.scheduler.after(
@@ -239,6 +240,10 @@ final class SimulatedHost implements VirtualCluster.Node {
         () -> new MachineEvent.FaultChanged(cluster.scheduler.nowNanos(), name, description));
   }
 
+  boolean isSuspended() {
+    return suspended;
+  }
+
   boolean isPaused() {
     return condition == NodeCondition.PAUSED || suspended;
   }
@@ -265,8 +270,23 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   /** Simulates a brief power failure: the node restarts immediately with its durable data. */
   void powerCycle() {
-    crash(NodeCondition.DOWN);
+    crashOutsidePlan();
     start();
+  }
+
+  /** Does what a planned kill does, and records it. */
+  void crashOutsidePlan() {
+    cluster.record(BackgroundFault.KILL, this, /* isEnd= */ false);
+    crash(NodeCondition.DOWN);
+  }
+
+  /** Returns a random latency for one fsync. May also inject an error into later operations. */
+  long syncNanos() {
+    if (faultRates.occurs(SimulatorFault.DISK_ERRORS, cluster.random)) {
+      cluster.record(BackgroundFault.IO_ERROR, this, /* isEnd= */ false);
+      disk.injectError();
+    }
+    return disk.syncNanos(faultRates);
   }
 
   SimulatorFaultRates faultRates() {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation;
 
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.NodeCondition;
 import java.time.Duration;
@@ -97,7 +98,7 @@ final class TargetedFaults {
     long startDelayNanos =
         random.nextLong(2 * host.faultRates().maxLatencyNanos() + host.faultRates().maxSyncNanos());
     timers.clear();
-    scheduleAndExtendCooldown(startDelayNanos, () -> host.setSuspended(true));
+    scheduleAndExtendCooldown(startDelayNanos, () -> setPaused(host, true));
     scheduleAndExtendCooldown(
         startDelayNanos + random.nextLong(2 * MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
         () -> resume(host));
@@ -119,7 +120,7 @@ final class TargetedFaults {
       Runnable partition = () -> cluster.isolate(host, true, true);
       if (pauseNextLeader) {
         // On resuming, it receives the replies to its last messages, but nothing newer.
-        host.setSuspended(true);
+        setPaused(host, true);
         scheduleAndExtendCooldown(
             random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT), partition);
       } else {
@@ -143,7 +144,7 @@ final class TargetedFaults {
     }
     if (!partition || random.nextBoolean()) {
       scheduleFault(
-          chooseStartDelay(healDelayNanos), () -> host.setSuspended(true), () -> resume(host));
+          chooseStartDelay(healDelayNanos), () -> setPaused(host, true), () -> resume(host));
     }
     if (random.nextInt(POWER_LOSS_ONE_IN) == 0) {
       scheduleAndExtendCooldown(
@@ -203,16 +204,23 @@ final class TargetedFaults {
   private void healAndPauseLeader(Optional<SimulatedHost> newLeader) {
     cluster.endIsolation();
     newLeader.ifPresent(leader -> {
-      leader.setSuspended(true);
+      setPaused(leader, true);
       scheduleAndExtendCooldown(
           electionTimeoutNanos + random.nextLong(MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
           () -> resume(leader));
     });
   }
 
+  private void setPaused(SimulatedHost host, boolean isPaused) {
+    if (host.isSuspended() != isPaused) {
+      cluster.record(BackgroundFault.PAUSE, host, /* isEnd= */ !isPaused);
+    }
+    host.setSuspended(isPaused);
+  }
+
   private void resume(SimulatedHost host) {
     cluster.beforeResume(host);
-    host.setSuspended(false);
+    setPaused(host, false);
   }
 
   /**
@@ -237,6 +245,6 @@ final class TargetedFaults {
   void stop() {
     timers.forEach(Scheduler.Timer::cancel);
     cluster.endIsolation();
-    cluster.hosts().forEach(host -> host.setSuspended(false));
+    cluster.hosts().forEach(host -> setPaused(host, false));
   }
 }

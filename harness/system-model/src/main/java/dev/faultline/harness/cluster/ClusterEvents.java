@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.faults.DiskLoss;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,9 @@ public interface ClusterEvents {
    * Unlike the other methods, this one is called on the scheduler's thread.
    */
   default void powerFailed(List<String> nodes) {}
+
+  /** Reports a fault of the in-process simulator. It is called on the scheduler's thread too. */
+  default void injected(BackgroundFault fault) {}
 
   /**
    * Reports that the seed may not reproduce this simulated run.

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.lifecycle;
 
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.DiskLoss;
@@ -398,6 +399,11 @@ public final class ClusterPhase {
     public void powerFailed(List<String> nodes) {
       // This is called on the scheduler. Another task would change the run that a seed produces.
       interruptions.deliver(log -> log.append(new PowerFailed(nodes)));
+    }
+
+    @Override
+    public void injected(BackgroundFault fault) {
+      interruptions.deliver(log -> log.record(fault));
     }
 
     @Override
