@@ -78,7 +78,9 @@ public record OpenIntervals(ServiceView view) {
     return !gap.subject.isArgument() && view.shards.isSharded(gap.lastFailure());
   }
 
-  /** Returns whether a node may go on refusing the kind of {@code gap} only if a leader serves it. */
+  /**
+   * Returns whether a node may go on refusing the kind of {@code gap} only if a leader serves it.
+   */
   public boolean mayBeLeftToLeader(Gap gap) {
     return !gap.subject.isArgument() && gap.subject.kind.latestRefusal().isPresent();
   }

@@ -104,7 +104,8 @@ public final class ServiceRule {
                     .formatted(
                         gap,
                         Plurals.of(gap.failures, "attempt"),
-                        gap.describeErrors(gap.example()), WITNESS_ADVICE)));
+                        gap.describeErrors(gap.example()),
+                        WITNESS_ADVICE)));
   }
 
   private static boolean isNemesis(History history, int index, String function) {

@@ -251,8 +251,7 @@ public final class ServiceView {
       node.failuresInHealthyCluster++;
     }
     if (nodeGap != null && !isDisturbed) {
-      boolean isReplaced =
-          !shards.isSharded(failure) && kind.mayHaveReplaced(nodeGap);
+      boolean isReplaced = !shards.isSharded(failure) && kind.mayHaveReplaced(nodeGap);
       addEvidence(nodeGap, failure, isExcused || isReplaced);
       // A follower need not serve every kind, so only failures that count for their own add up.
       if (!isReplaced && node.successes > 0) {

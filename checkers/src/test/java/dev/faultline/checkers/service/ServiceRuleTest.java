@@ -169,9 +169,11 @@ class ServiceRuleTest {
   /** A follow-up asks n3, which refuses, and the nodes {@code servers}, which serve in turn. */
   @ParameterizedTest
   @CsvSource({"n1, '', false", "n1 n2, '', false", "n1 n2 n1, '', true", "n1 n2 n1, n3, false"})
-  void aNodeMustServeWhatTwoOthersServeTogether(String servers, String witness, boolean isReported) {
+  void aNodeMustServeWhatTwoOthersServeTogether(
+      String servers, String witness, boolean isReported) {
     HistoryBuilder history = new HistoryBuilder();
-    history.append(nemesis(0, Fact.FUNCTION, new DivisionOfWork(List.of(), List.of(witness)).json()));
+    history.append(
+        nemesis(0, Fact.FUNCTION, new DivisionOfWork(List.of(), List.of(witness)).json()));
     OperationError error = new OperationError("http-503", "", true);
     long end = 22 * SECOND;
     List<String> serving = List.of(servers.split(" "));
@@ -179,7 +181,8 @@ class ServiceRuleTest {
       long now = (2 + i) * SECOND;
       boolean serves = i > 0 && i <= serving.size();
       String node = serves ? serving.get(i - 1) : "n3";
-      Attempt retry = Attempt.retry("read", "k", Json.NULL, node, now - 1, serves ? null : error, now);
+      Attempt retry =
+          Attempt.retry("read", "k", Json.NULL, node, now - 1, serves ? null : error, now);
       history.append(nemesis(end, ServiceEvents.RETRY, ServiceEvents.retry(retry, end)));
     }
     FollowUp followUp = new FollowUp(SECOND, 20 * SECOND, 1, 8, List.of());

@@ -37,7 +37,8 @@ public record UnplannedFault(String kind, List<String> nodes, long timeNanos, lo
             UnplannedFault start = all.get(begun);
             all.set(
                 begun,
-                new UnplannedFault(start.kind, start.nodes, start.timeNanos, now - start.timeNanos));
+                new UnplannedFault(
+                    start.kind, start.nodes, start.timeNanos, now - start.timeNanos));
           }
         });
     return all;

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
  * arrives on night 4. It differs in its harm or its trigger, or harms more keys. On night 6 it is
  * fixed, made rarer, or merely put out of reach by a slower build. A known bug that hides behind
  * the other is fixed then too. Every fourth week has two more, long nights, so that they can
- * confirm a fix. In some campaigns, night 5 is killed or lacks a part of the matrix. In two
- * weeks of five, the simulator also pauses and restarts nodes outside the plan. Like a user,
- * the week reads the terminal and accepts what the known bugs cause.
+ * confirm a fix. In some campaigns, night 5 is killed or lacks a part of the matrix. In two weeks
+ * of five, the simulator also pauses and restarts nodes outside the plan. Like a user, the week
+ * reads the terminal and accepts what the known bugs cause.
  */
 final class GeneratedWeek {
   enum Outcome {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.series;
 
-import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.confirm.NearbyRuns;
@@ -21,14 +20,15 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
-import dev.faultline.results.series.UnplannedFault;
 import dev.faultline.results.series.Conditions;
 import dev.faultline.results.series.Reproducer;
+import dev.faultline.results.series.UnplannedFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -211,7 +211,8 @@ public record Configurations(Map<String, GivenOptions> byKey) {
   }
 
   private static boolean leavesOutRestarts(Reproducer run) {
-    return !Collections.disjoint(run.leftOut().names(), List.of(Conditions.KILL, Conditions.POWER_LOSS));
+    return !Collections.disjoint(
+        run.leftOut().names(), List.of(Conditions.KILL, Conditions.POWER_LOSS));
   }
 
   private static Candidate disabling(List<SimulatorFault> faults, Candidate run) {
@@ -227,22 +228,26 @@ public record Configurations(Map<String, GivenOptions> byKey) {
 
   /**
    * Moves the background faults of nodes into the plan. One option causes several kinds, and one
-   * such fault triggers the next, so only then can one kind be left out alone. Variations need
-   * that too, or the halves of a pair would have different background faults.
+   * such fault triggers the next, so only then can one kind be left out alone. Variations need that
+   * too, or the halves of a pair would have different background faults.
    */
   private static Candidate withPlannedBackground(Candidate run, Reproducer description) {
     boolean isNeeded =
         description.variation() > 0
             || leavesOutRestarts(description)
-            || plannable(description).anyMatch(it -> description.leftOut().names().contains(it.kind()));
-    if (!isNeeded || !run.isSimulated() || RunSetup.hasSimulator(run.scenario(), Simulator::runsPrograms)) {
+            || plannable(description)
+                .anyMatch(it -> description.leftOut().names().contains(it.kind()));
+    if (!isNeeded
+        || !run.isSimulated()
+        || RunSetup.hasSimulator(run.scenario(), Simulator::runsPrograms)) {
       return run;
     }
     List<FaultStep> steps = new ArrayList<>(run.plan().steps());
     plannable(description)
         .forEach(each -> addStep(each, run.scenario().cluster().nodeNames(), steps));
     return disabling(
-        List.of(SimulatorFault.LEADER_CHURN), disabling(RESTARTING_FAULTS, run.with(new FaultPlan(steps))));
+        List.of(SimulatorFault.LEADER_CHURN),
+        disabling(RESTARTING_FAULTS, run.with(new FaultPlan(steps))));
   }
 
   /** Adds the step that is most like {@code fault}. A power loss becomes a kill. */

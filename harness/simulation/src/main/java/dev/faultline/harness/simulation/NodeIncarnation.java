@@ -8,7 +8,6 @@ import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.harness.system.SimulatedJournal;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
-import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.raft.log.LogDirectory;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -301,8 +300,7 @@ final class NodeIncarnation implements SimulatedMachine {
       return;
     }
     host.disk.completeSyncs();
-    busyUntilNanos =
-        Math.max(scheduler.nowNanos(), busyUntilNanos) + host.syncNanos();
+    busyUntilNanos = Math.max(scheduler.nowNanos(), busyUntilNanos) + host.syncNanos();
   }
 
   @Override

@@ -1,10 +1,10 @@
 package dev.faultline.harness.simulation;
 
-import dev.faultline.checkers.faults.BackgroundFault;
 import static dev.faultline.nemeses.NodeCondition.ABSENT;
 
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.ClusterEvents;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation;
 
-import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.SimulatedNode;

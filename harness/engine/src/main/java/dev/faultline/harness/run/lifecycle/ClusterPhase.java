@@ -1,8 +1,8 @@
 package dev.faultline.harness.run.lifecycle;
 
-import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.Cause;
 import dev.faultline.checkers.Plurals;
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.faults.DiskLoss;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.json.Json;

@@ -139,7 +139,9 @@ final class Repetition {
         round.addFirst(node);
       } else {
         // If the first server still serves after another did, the leader has not simply changed.
-        if (failingNodes.remove(node) && !node.equals(servers.getFirst()) && followUp.open.mayBeLeftToLeader(gap)) {
+        if (failingNodes.remove(node)
+            && !node.equals(servers.getFirst())
+            && followUp.open.mayBeLeftToLeader(gap)) {
           round.addFirst(servers.getFirst());
         }
       }
