@@ -12,6 +12,7 @@ import dev.faultline.checkers.RunProperties;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.service.ServiceRule;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -139,7 +140,16 @@ public record SeriesEvidence(
         .filter(kind -> !faults.contains(kind))
         .findFirst()
         .map(kind -> "no conclusive run had the fault " + kind + "; raise --duration")
-        .or(this::describeUnshownProperty);
+        .or(this::describeUnshownProperty)
+        .or(this::describeOutage);
+  }
+
+  /** No violation excuses an outage in its run. The rule for service already excuses a crash. */
+  private Optional<String> describeOutage() {
+    return properties.stream()
+        .filter(ServiceRule::hasReported)
+        .findFirst()
+        .map(each -> "in a run, " + each.detail());
   }
 
   /**

@@ -53,7 +53,7 @@ public final class Gap {
   /** When the last request was sent that got a prompt answer before it. */
   final long servedNanos;
 
-  /** The first failure with each of its first few errors. */
+  /** The first {@link #evidence} with each of its first few errors. */
   private final Map<OperationError, Attempt> examplesByError = new LinkedHashMap<>();
 
   private final Set<String> sharedTraits;
@@ -84,9 +84,6 @@ public final class Gap {
     failures++;
     nodes.add(failure.node());
     failureOfLastServer = failure.node().equals(subject.lastServer) ? failure : failureOfLastServer;
-    if (examplesByError.size() < MAX_EXAMPLES) {
-      examplesByError.putIfAbsent(Objects.requireNonNull(failure.error()), failure);
-    }
     retries += failure.invocation().isNemesis() ? 1 : 0;
     sharedTraits.retainAll(traits);
     hasSeveralKinds |= !failure.kind().equals(lastFailure.kind());
@@ -122,6 +119,9 @@ public final class Gap {
     }
     lastSentNanos = Math.max(lastSentNanos, sentNanos);
     lastEvidence = failure;
+    if (examplesByError.size() < MAX_EXAMPLES) {
+      examplesByError.putIfAbsent(Objects.requireNonNull(failure.error()), failure);
+    }
   }
 
   boolean isOpen() {

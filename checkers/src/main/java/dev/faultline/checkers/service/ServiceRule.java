@@ -219,6 +219,11 @@ public final class ServiceRule {
         : "";
   }
 
+  /** Returns whether this rule reported {@code property}. It reports none that held. */
+  public static boolean hasReported(Property property) {
+    return property.name().endsWith(propertyName(""));
+  }
+
   static String propertyName(String kind) {
     return kind + " succeeds without faults";
   }
