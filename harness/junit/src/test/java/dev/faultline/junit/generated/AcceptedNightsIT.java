@@ -44,10 +44,17 @@ class AcceptedNightsIT {
         """);
     StringWriter output = new StringWriter();
     List<String> words =
-        List.of("campaign", file.toString(), "--seed=1", "--threads=1", "--arguments=" + build.argument, "--out=" + directory.resolve("out"));
+        List.of(
+            "campaign",
+            file.toString(),
+            "--seed=1",
+            "--threads=1",
+            "--arguments=" + build.argument,
+            "--out=" + directory.resolve("out"));
 
     assertThat(EmbeddedCommandLine.execute(words, output, output)).as("%s", output).isEqualTo(2);
-    assertThat(output.toString()).containsIgnoringWhitespaces("2 had only accepted", "kept failing");
+    assertThat(output.toString())
+        .containsIgnoringWhitespaces("2 had only accepted", "kept failing");
   }
 
   private Build withAcceptedLoss(What otherBug) throws IOException {
