@@ -88,7 +88,7 @@ final class HuntScreen implements HuntDisplay, AutoCloseable {
   public void setReplaying(boolean isReplaying) {
     activity =
         isReplaying
-            ? "replaying failures, to tell findings apart and test fixes"
+            ? "replaying failures, to identify findings and test fixes"
             : "waiting for the next run to finish";
   }
 
