@@ -8,6 +8,7 @@ import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;

@@ -1,5 +1,7 @@
 package dev.faultline.checkers.replicas;
 
+import dev.faultline.checkers.faults.StateSample;
+
 /** A sample and the index of its event in the history. */
 record Observation(int event, StateSample sample) {
 

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.replicas;
 
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Records;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.faultline.checkers.replicas;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.history.History;
 import java.util.HashMap;
 import java.util.Map;

@@ -11,7 +11,7 @@
  * only if the reads are linearizable, as etcd's are.
  *
  * <p>If nodes report their state, the history also has a {@link
- * dev.faultline.checkers.replicas.StateSample} of each, several times a second. Samples are not
+ * dev.faultline.checkers.faults.StateSample} of each, several times a second. Samples are not
  * simultaneous, so they are compared only by term or by position, never by time. A node that does
  * not catch up is a {@link dev.faultline.checkers.recovery.ReplicaLag}.
  */

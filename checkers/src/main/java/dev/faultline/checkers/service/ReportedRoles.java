@@ -1,6 +1,6 @@
 package dev.faultline.checkers.service;
 
-import dev.faultline.checkers.replicas.StateSample;
+import dev.faultline.checkers.faults.StateSample;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

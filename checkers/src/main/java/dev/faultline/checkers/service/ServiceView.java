@@ -2,10 +2,10 @@ package dev.faultline.checkers.service;
 
 import dev.faultline.checkers.faults.Fact;
 import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.checkers.service.Subject.Scope;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -8,6 +8,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.List;
 import java.util.OptionalLong;

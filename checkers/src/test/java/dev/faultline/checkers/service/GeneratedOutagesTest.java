@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Property;
 import dev.faultline.checkers.faults.Fact;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.replicas.StateSample;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.faultline.harness.run.health;
 
-import dev.faultline.checkers.replicas.StateSample;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.nemeses.Cluster;

@@ -1,6 +1,7 @@
 package dev.faultline.harness.run.lifecycle;
 
 import com.google.common.primitives.Longs;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.CatchUp;
 import dev.faultline.checkers.recovery.MemberKinds;
@@ -10,7 +11,6 @@ import dev.faultline.checkers.recovery.StatusPoll;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.checkers.replicas.SampledGroup;
 import dev.faultline.checkers.replicas.StateCheck;
-import dev.faultline.checkers.replicas.StateSample;
 import dev.faultline.harness.run.events.RunEvent.Observed;
 import dev.faultline.harness.run.events.RunEvent.Restarting;
 import dev.faultline.harness.run.health.ClusterWatch;

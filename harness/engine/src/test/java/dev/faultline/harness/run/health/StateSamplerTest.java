@@ -2,7 +2,7 @@ package dev.faultline.harness.run.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.replicas.StateSample;
+import dev.faultline.checkers.faults.StateSample;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.HealthyCluster;
 import dev.faultline.nemeses.NodeState;

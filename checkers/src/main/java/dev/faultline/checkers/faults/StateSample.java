@@ -1,4 +1,4 @@
-package dev.faultline.checkers.replicas;
+package dev.faultline.checkers.faults;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Records;
@@ -40,7 +40,7 @@ public record StateSample(
     return role.equals("candidate");
   }
 
-  boolean hasComparableHash() {
+  public boolean hasComparableHash() {
     // Until it has loaded its data, a starting node may report position 0 with any hash.
     return !hashChanging && !hash.isEmpty() && applied.orElse(0) > 0;
   }
