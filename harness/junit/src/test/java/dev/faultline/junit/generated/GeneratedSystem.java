@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 /** Runs a {@link Store} in the in-process simulator. Its only argument names a {@link Build}. */
 public class GeneratedSystem implements SimulatedSystem {
   static final Duration RUN_DURATION = Duration.ofSeconds(8);
-  private static final int UNSYNCED_ENTRIES = 2_000;
+  private static final int UNSYNCED_ENTRIES = 100_000;
   private static final long LATE_NANOS = 1_500_000_000;
 
   /** Commands load this class by name, so a test cannot pass a build to it in another way. */
@@ -259,8 +259,14 @@ public class GeneratedSystem implements SimulatedSystem {
       }
     }
     if (!build.bugs.isEmpty()) {
-      shared.syncedEntries.put(machine.node(), machine.journal().entries().size());
-      IntStream.range(0, UNSYNCED_ENTRIES).forEach(machine.journal()::append);
+      // The simulator syncs what a node writes while it starts.
+      shared.syncedEntries.remove(machine.node());
+      machine.at(
+          machine.nowNanos() + 1,
+          () -> {
+            shared.syncedEntries.put(machine.node(), machine.journal().entries().size());
+            IntStream.range(0, UNSYNCED_ENTRIES).forEach(machine.journal()::append);
+          });
     }
     shared.store.nodes = machine.nodes().size();
     Node node =

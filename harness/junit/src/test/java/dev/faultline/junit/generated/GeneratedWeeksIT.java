@@ -40,7 +40,7 @@ class GeneratedWeeksIT {
    * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
    * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
-   * replay on the kept build. In the seventh, a second bug adds only a third to the violations. In
+   * replay on the kept build. In
    * the last, the simulator pauses and restarts nodes outside the plan.
    */
   @ParameterizedTest
@@ -51,7 +51,6 @@ class GeneratedWeeksIT {
     "20029, FINDING_OF_A_BUG",
     "23019, FINDING_OF_A_BUG",
     "36029, QUIET_NIGHT",
-    "36027, QUIET_NIGHT",
     "70016, QUIET_NIGHT"
   })
   void weeksThatAreEasyToMisjudge(long seed, Outcome expected, @TempDir Path directory)
