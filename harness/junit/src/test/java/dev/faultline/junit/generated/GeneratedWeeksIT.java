@@ -40,8 +40,8 @@ class GeneratedWeeksIT {
    * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
    * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
-   * replay on the kept build. In
-   * the last, the simulator pauses and restarts nodes outside the plan.
+   * replay on the kept build. In the last, the simulator pauses and restarts nodes outside the
+   * plan.
    */
   @ParameterizedTest
   @CsvSource({
