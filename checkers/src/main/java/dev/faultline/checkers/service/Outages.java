@@ -125,8 +125,16 @@ public final class Outages {
 
   private boolean isOutage(List<Gap> gaps) {
     return gaps.stream().mapToLong(this::unexcusedNanos).sum() >= MIN_OUTAGE.toNanos()
-        && gaps.stream().mapToDouble(Outages::chanceOf).reduce(1, (a, b) -> a * b)
-            < ServiceRule.SIGNIFICANCE;
+        && chanceOf(gaps) < ServiceRule.SIGNIFICANCE;
+  }
+
+  /** A subject that sheds load has many gaps, any of which could have continued the series. */
+  private static double chanceOf(List<Gap> series) {
+    return series.stream()
+        .mapToDouble(Outages::chanceOf)
+        .sorted()
+        .reduce((all, next) -> all * Math.min(1, next * series.getFirst().subject.gaps))
+        .orElse(1);
   }
 
   /** Returns how likely it is that the subject's usual failures have caused {@code gap}. */

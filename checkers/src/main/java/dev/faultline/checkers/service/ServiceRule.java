@@ -96,16 +96,19 @@ public final class ServiceRule {
             StrictMath.pow(gap.assumedFailureRate(), gap.subject.failuresInHealthyCluster)
                 < SIGNIFICANCE)
         .findFirst()
-        .map(gap ->
-            Property.notShown(
-                propertyName(gap.example().kind()),
-                Cause.UNAVAILABLE,
-                "%s never succeeded, although other nodes served it; %s failed, such as %s%s"
-                    .formatted(
-                        gap,
-                        Plurals.of(gap.failures, "attempt"),
-                        gap.describeErrors(gap.example()),
-                        WITNESS_ADVICE)));
+        .map(gap -> reportAbsentNode(gap, gap.example()));
+  }
+
+  private static Property reportAbsentNode(Gap gap, Attempt example) {
+    return Property.notShown(
+        propertyName(example.kind()),
+        example.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
+        "%s never succeeded, although other nodes served it; %s failed, such as %s%s"
+            .formatted(
+                gap,
+                Plurals.of(gap.failures, "attempt"),
+                gap.describeErrors(example),
+                WITNESS_ADVICE));
   }
 
   private static boolean isNemesis(History history, int index, String function) {
@@ -186,6 +189,11 @@ public final class ServiceRule {
   private static Property report(
       ServiceView view, List<Gap> series, List<Gap> others, Attempt last, long nanos) {
     Gap gap = series.getFirst();
+    if (gap.subject.scope == Scope.NODE
+        && !gap.subject.hasAnswered
+        && gap.subject.kind.servingNodes.haveServedRetriesTogether()) {
+      return reportAbsentNode(gap, last);
+    }
     return Property.notShown(
         propertyName(last.kind()),
         last.blamesClient() ? Cause.CLIENT : Cause.UNAVAILABLE,
@@ -204,11 +212,6 @@ public final class ServiceRule {
   private static String advice(ServiceView view, Gap gap, Attempt last) {
     if (last.code().equals("http-429")) {
       return "; if that is a rate limit, lower --rate";
-    }
-    if (gap.subject.scope == Scope.NODE
-        && !gap.subject.hasAnswered
-        && gap.subject.kind.servingNodes.haveServedRetriesTogether()) {
-      return WITNESS_ADVICE;
     }
     boolean refusesSelectively = !last.isUnanswered() && gap.subject.kind.relapses >= MIN_RETRIES;
     return refusesSelectively

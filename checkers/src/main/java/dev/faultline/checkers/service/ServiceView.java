@@ -112,7 +112,11 @@ public final class ServiceView {
         outages.interruptions.removeIf(Gap::isOpen); // Another property reports these.
       }
       case Fact.FUNCTION -> Fact.read(event.value(), DivisionOfWork.class).ifPresent(this::declare);
-      case StateSample.FUNCTION -> roles.add(StateSample.of(event.value()), nowNanos);
+      case StateSample.FUNCTION -> {
+        if (activeFaults.isEmpty()) {
+          roles.add(StateSample.of(event.value()), nowNanos);
+        }
+      }
       case "leader" -> hangs.disturbed(nowNanos);
       case ServiceEvents.DISTURBANCES -> outages.addDisturbances(event.value(), nowNanos);
       default -> {}

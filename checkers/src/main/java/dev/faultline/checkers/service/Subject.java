@@ -25,6 +25,9 @@ final class Subject {
 
   long successes;
 
+  /** How many gaps it has had. */
+  long gaps;
+
   /** The successes since the last failure, not counting failures that found a lock held. */
   int streak;
 
@@ -86,7 +89,10 @@ final class Subject {
     if (failure.invokedNanos() < lastSuccessNanos) {
       return null;
     }
-    gap = gap == null ? new Gap(this, failure, description, servedNanos) : gap;
+    if (gap == null) {
+      gap = new Gap(this, failure, description, servedNanos);
+      gaps++;
+    }
     gap.add(failure, description);
     return gap;
   }

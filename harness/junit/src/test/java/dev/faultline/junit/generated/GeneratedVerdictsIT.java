@@ -140,6 +140,13 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void twoLongStreaksAmongHundredsOfRandomRefusalsAreNoOutage() throws IOException {
+    GeneratedCase generated = new GeneratedCase(88_530_375, directory);
+
+    assertThat(generated.execute()).as(generated::output).isZero();
+  }
+
+  @Test
   void aRareKindIsShedLikeAllOthers() throws IOException {
     GeneratedCase generated = new GeneratedCase(27_113_587, directory);
 

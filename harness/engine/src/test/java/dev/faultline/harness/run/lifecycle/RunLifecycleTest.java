@@ -310,7 +310,7 @@ class RunLifecycleTest {
     assertThat(verdict())
         .isInstanceOf(Verdict.Unknown.class)
         .asString()
-        .contains("through n1", "list the node under 'witnesses'");
+        .contains("through n1 never succeeded", "list the node under 'witnesses'");
   }
 
   @Test
