@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import dev.faultline.checkers.faults.BackgroundFault;
 
 /**
  * What a run went through, or what a finding needs. Immutable.
@@ -28,16 +29,16 @@ import java.util.stream.Stream;
  */
 public record Conditions(@JsonValue List<String> names) {
   public static final Conditions NONE = new Conditions(List.of());
-  public static final String KILL = "kill";
+  public static final String KILL = BackgroundFault.KILL;
   public static final String POWER_LOSS = "power-loss";
-  public static final String IO_ERROR = "io-error";
+  public static final String IO_ERROR = BackgroundFault.IO_ERROR;
 
   /** The kinds that damage a node's data, and after which it may restart. */
   public static final List<String> DAMAGING = List.of(POWER_LOSS, "corrupt", IO_ERROR);
 
   private static final List<String> RESTARTING = List.of(POWER_LOSS, "corrupt", "upgrade");
 
-  private static final List<String> TIMING = List.of(KILL, "pause", "network", "stall");
+  private static final List<String> TIMING = List.of(KILL, BackgroundFault.PAUSE, BackgroundFault.NETWORK, "stall");
 
   /** Bounds the number of {@link #subsets}. */
   private static final int MAX_NEEDED_KINDS = 6;

@@ -86,9 +86,12 @@ class GeneratedVerdictsIT {
     assertThat(generated.execute()).as(generated::output).isZero();
   }
 
-  /** Roaming clients leave the node; mostly final reads hang; all clients hang across a fault. */
+  /**
+   * Roaming clients leave the node; mostly final reads hang; all clients hang across a fault; the
+   * hangs begin only as the workload ends.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {48_120_033, 48_120_160, 49_121_624})
+  @ValueSource(longs = {48_120_033, 48_120_160, 49_121_624, 94_610_024})
   void hangsThatAreEasyToMissAreReported(long seed) throws IOException {
     GeneratedCase generated = new GeneratedCase(seed, directory);
 

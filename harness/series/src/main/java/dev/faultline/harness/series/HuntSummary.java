@@ -373,7 +373,8 @@ public record HuntSummary(
     if (isDetailed && record.evidence().inconclusive() > 0) {
       lines.add(
           NumberText.count(record.evidence().inconclusive(), "run")
-              + " did not count: a fault had no effect, or too little succeeded");
+              + " did not count; in the first, "
+              + record.evidence().reason());
     }
     lines.add(
         "simulated: %s operations in %s (%sx real time)"

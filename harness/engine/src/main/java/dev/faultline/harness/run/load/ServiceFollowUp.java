@@ -131,20 +131,25 @@ public final class ServiceFollowUp {
     return view.hangs().suspects(longTimeout) >= MIN_SUSPECTED_HANGS;
   }
 
-  /**
-   * Resumes {@code load}, which has ended, while requests may be hanging. The load is not reduced,
-   * because a hang may need as many requests as before.
-   */
+  /** Resumes {@code load}, which has ended, while requests may be hanging. */
   public CompletionStage<?> resumeForHangs(ClientLoad load, Runnable stopBackgroundFaults) {
-    if (isOver() || !suspectsHangs()) {
+    return testHangs(
+        load,
+        view.hangs().suspects(longTimeout),
+        log.state().mainStartNanos(),
+        stopBackgroundFaults);
+  }
+
+  /** The load is not reduced, because a hang may need as many requests as before. */
+  private CompletionStage<?> testHangs(
+      ClientLoad load, int suspects, long sinceNanos, Runnable stopBackgroundFaults) {
+    if (isOver() || suspects < MIN_SUSPECTED_HANGS) {
       return CompletableFuture.completedFuture(null);
     }
-    long workloadNanos = scheduler.nowNanos() - log.state().mainStartNanos();
+    long workloadNanos = scheduler.nowNanos() - sinceNanos;
     // Clients that start together may also hang together, after one interval for each of them.
     long intervals = Math.max(QUIET_INTERVALS, 2L * load.concurrency());
-    long quietNanos =
-        Math.min(
-            workloadNanos * 3 / 2, workloadNanos / view.hangs().suspects(longTimeout) * intervals);
+    long quietNanos = Math.min(workloadNanos * 3 / 2, workloadNanos / suspects * intervals);
     stopBackgroundFaults.run();
     FollowUp followUp = begin();
     load.setLongTimeoutsOnly(true);
@@ -153,8 +158,12 @@ public final class ServiceFollowUp {
         .thenRun(() -> end(followUp, true));
   }
 
-  /** Resumes {@code load}, which has ended, while requests that cannot be sent again fail. */
-  public CompletionStage<?> resumeForFailures(ClientLoad load, Trickle trickle) {
+  /**
+   * Resumes {@code load}, which has ended, while requests that cannot be sent again fail. Hangs that
+   * begin meanwhile are tested like earlier ones.
+   */
+  public CompletionStage<?> resumeForFailures(
+      ClientLoad load, Trickle trickle, Runnable stopBackgroundFaults) {
     hasWorkloadEnded = true;
     startNanos = scheduler.nowNanos();
     if (isOver()) {
@@ -163,7 +172,12 @@ public final class ServiceFollowUp {
     // Full load gives a rare operation many attempts. The later trickle rules out overload.
     trickle.awaitService(startNanos + limit.toNanos() / 3, limit);
     FollowUp followUp = begin();
-    return resumeWhileFailing(load).thenRun(trickle::endWait).thenRun(() -> end(followUp, true));
+    return resumeWhileFailing(load).thenCompose(_ -> {
+      trickle.endWait();
+      int suspects = view.hangs().suspects(longTimeout);
+      end(followUp, true);
+      return testHangs(load, suspects, startNanos, stopBackgroundFaults);
+    });
   }
 
   private CompletionStage<?> resumeWhileFailing(ClientLoad load) {
