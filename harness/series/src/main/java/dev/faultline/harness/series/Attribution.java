@@ -13,6 +13,7 @@ import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Signature;
+import dev.faultline.harness.scenario.GivenOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,7 +74,9 @@ final class Attribution {
   private final BooleanSupplier hasBudget;
   private final CompletableFuture<?> stop;
   private final Conditions plannedKinds;
-  private final Map<UnaryOperator<Candidate>, Boolean> isWorseByBuild = new HashMap<>();
+
+  /** The replay of the failure on each kept build, by its options there. */
+  private final Map<GivenOptions, Optional<Extent>> onKeptBuilds = new HashMap<>();
 
   Attribution(
       Failure failure,
@@ -202,6 +205,8 @@ final class Attribution {
     Conditions needs = kindsOf(known.stream().filter(each -> !hidden.contains(each)).toList());
     Conditions all = failure.kinds();
     Conditions knownNeeds = kindsOf(hidden);
+    boolean hasChanged =
+        oldBuild.isPresent() && !needs.includes(all) && hasOnlyHarmGrownSince(oldBuild.get());
     boolean mayBeNew =
         isOnlyListed
             || (oldBuild.isPresent() && !needs.includes(all) && mayBeWorseThan(oldBuild.get()));
@@ -223,7 +228,7 @@ final class Attribution {
       for (Conditions kind : others) {
         SignTest test = knownNeeds.includes(kind) ? SignTest.KNOWN_NEED : SignTest.NEW_NEED;
         Arm without = arm(all.minus(kind));
-        if (exceeds(without) && dominates(arm(all), without, test, false)) {
+        if (exceeds(without) && dominates(arm(all), without, test, hasChanged)) {
           proven = proven.plus(kind);
         }
       }
@@ -287,25 +292,44 @@ final class Attribution {
             collecting(ofBuild(run -> run), present),
             collecting(ofBuild(oldBuild), old),
             SignTest.WORSE_BUILD,
-            known.excessOf(failure).orElse(0.0) >= FollowUps.ALARMING_EXCESS)) {
+            hasOnlyHarmGrownSince(oldBuild)
+                || known.excessOf(failure).orElse(0.0) >= FollowUps.ALARMING_EXCESS)) {
       observed.addWorse(
           known.signature(),
           "in the same runs, its violations rose from %d to %d".formatted(sum(old), sum(present)));
     }
   }
 
-  /**
-   * Replays the failure on the old build, once. That only decides whether pairs follow, which they
-   * also do if another violation has concealed the result.
-   */
+  /** Returns whether the old build has as many violations and successes in the same run. */
+  boolean isUnchangedSince(UnaryOperator<Candidate> oldBuild)
+      throws IOException, EnvironmentException {
+    return replayOn(oldBuild).equals(Optional.of(failure.extent()));
+  }
+
+  /** This only decides whether pairs follow. They do if another violation concealed the result. */
   private boolean mayBeWorseThan(UnaryOperator<Candidate> oldBuild)
       throws IOException, EnvironmentException {
-    if (!isWorseByBuild.containsKey(oldBuild)) {
-      Optional<Extent> old = ofBuild(oldBuild).run(0);
-      isWorseByBuild.put(
-          oldBuild, old.stream().allMatch(it -> it.violations() < failure.extent().violations()));
+    return replayOn(oldBuild).stream()
+        .allMatch(old -> old.violations() < failure.extent().violations());
+  }
+
+  /** With equally many successes, a change of timing hardly explains the further violations. */
+  private boolean hasOnlyHarmGrownSince(UnaryOperator<Candidate> oldBuild)
+      throws IOException, EnvironmentException {
+    return replayOn(oldBuild).stream()
+        .anyMatch(old ->
+            old.operations() == failure.extent().operations()
+                && failure.extent().compareBuilds(old) > 0);
+  }
+
+  private Optional<Extent> replayOn(UnaryOperator<Candidate> oldBuild)
+      throws IOException, EnvironmentException {
+    GivenOptions build =
+        oldBuild.apply(replays.configurations().candidate(failure.reproducer())).options();
+    if (!onKeptBuilds.containsKey(build)) {
+      onKeptBuilds.put(build, ofBuild(oldBuild).run(0));
     }
-    return isWorseByBuild.getOrDefault(oldBuild, false);
+    return onKeptBuilds.getOrDefault(build, Optional.empty());
   }
 
   private static Arm collecting(Arm arm, List<Extent> results) {

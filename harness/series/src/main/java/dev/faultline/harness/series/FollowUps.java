@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class FollowUps {
   /** A failure that cannot be compared with earlier ones precedes the usual ones. */
   private static final double UNKNOWN_EXCESS = 1.25;
 
+  private static final double UNCHANGED_WEIGHT = 0.01;
   private static final int MAX_ALARMS = 2;
 
   /** A long hunt is better spent on new runs than on more failures with the same faults. */
@@ -66,6 +68,11 @@ final class FollowUps {
 
   private final CompletableFuture<Boolean> namingStop;
   private final Set<Integer> examined = new HashSet<>();
+
+  /** The failures that the kept build has too. They are examined only after all others. */
+  private final Map<Integer, Attribution> unchanged = new HashMap<>();
+
+  private final Multiset<List<Object>> unchangedClasses = HashMultiset.create();
   private final Set<Signature> examinedFindings = new HashSet<>();
   private final Multiset<List<Object>> examinedClasses = HashMultiset.create();
   private final Multiset<List<String>> examinedCheckers = HashMultiset.create();
@@ -231,7 +238,11 @@ final class FollowUps {
     }
     ToDoubleFunction<Integer> priority =
         i ->
-            suspicions.getOrDefault(i, 0.0) / (1 + examinedClasses.count(classOf(failures.get(i))));
+            suspicions.getOrDefault(i, 0.0)
+                * (unchanged.containsKey(i) ? UNCHANGED_WEIGHT : 1)
+                / (1
+                    + examinedClasses.count(classOf(failures.get(i)))
+                    + unchangedClasses.count(classOf(failures.get(i))));
     while (!suspicions.isEmpty() && !stop.isDone()) {
       List<Integer> urgent =
           suspicions.keySet().stream().filter(i -> isUrgent(failures.get(i))).toList();
@@ -242,27 +253,41 @@ final class FollowUps {
                       priority.applyAsDouble(i)
                           / (1 + examinedCheckers.count(checkersOf(failures.get(i)))))
                   .thenComparingDouble(i -> failures.get(i).extent().share()));
-      disputed(failures.get(next)).ifPresent(disputes::add);
+      Failure failure = failures.get(next);
+      boolean mayBeUnchanged =
+          disputed(failure).isEmpty()
+              && !unchanged.containsKey(next)
+              && unchangedClasses.count(classOf(failure)) < MAX_EXAMINED_OF_CLASS;
+      disputed(failure).ifPresent(disputes::add);
       boolean isAlarming =
           !urgent.isEmpty()
               || (priority.applyAsDouble(next) >= ALARMING_EXCESS
-                  && examined.size() < MAX_ALARMS + disputes.size() + examinedFindings.size());
+                  && examined.size() + unchanged.size() < MAX_ALARMS + disputes.size() + examinedFindings.size());
       startNanos = System.nanoTime();
-      if (!hasTime() || !(isAlarming || usedRuns() + RUNS_PER_EXAMINATION <= maxRuns.getAsLong())) {
+      int runs = mayBeUnchanged && !unchanged.isEmpty() ? 1 : RUNS_PER_EXAMINATION;
+      if (!hasTime() || !(isAlarming || usedRuns() + runs <= maxRuns.getAsLong())) {
         return;
       }
-      suspicions.remove(next);
-      if (examinedClasses.count(classOf(failures.get(next))) == MAX_EXAMINED_OF_CLASS) {
-        suspicions
-            .keySet()
-            .removeIf(i -> classOf(failures.get(i)).equals(classOf(failures.get(next))));
+      if (examinedClasses.count(classOf(failure)) == MAX_EXAMINED_OF_CLASS) {
+        suspicions.keySet().removeIf(i -> classOf(failures.get(i)).equals(classOf(failure)));
         continue;
       }
-      examined.add(next);
-      examinedFindings.addAll(suspectsOf(failures.get(next)));
-      examinedClasses.add(classOf(failures.get(next)));
-      examinedCheckers.add(checkersOf(failures.get(next)));
-      examine(failures.get(next), stop);
+      examinedFindings.addAll(suspectsOf(failure));
+      examinedCheckers.add(checkersOf(failure));
+      Attribution attribution =
+          unchanged.containsKey(next)
+              ? unchanged.get(next)
+              : new Attribution(
+                  failure, replays, observed, () -> hasTime() && usedRuns() < maxRuns(), stop);
+      if (mayBeUnchanged && isUnchanged(failure, attribution)) {
+        unchanged.put(next, attribution);
+        unchangedClasses.add(classOf(failure));
+      } else {
+        suspicions.remove(next);
+        examined.add(next);
+        examinedClasses.add(classOf(failure));
+        examine(failure, attribution);
+      }
       elapsedNanos += System.nanoTime() - startNanos;
       nameNewFailures();
     }
@@ -299,19 +324,35 @@ final class FollowUps {
     return List.of(failure.signature().harm(), failure.kinds(), failure.stratum());
   }
 
-  private void examine(Failure failure, CompletableFuture<?> stop)
+  /**
+   * Most rebuilds leave a run as it was. One replay on the kept build then shows that the failure
+   * has nothing new, so that a short night can test many.
+   */
+  private boolean isUnchanged(Failure failure, Attribution attribution)
+      throws IOException, EnvironmentException {
+    Optional<Signature> finding =
+        suspectsOf(failure).stream()
+            .min(FEWEST_NEEDS_FIRST)
+            .filter(each -> observed.shows(each) && isNamed(each));
+    Optional<UnaryOperator<Candidate>> oldBuild = finding.flatMap(each -> oldBuild(each, failure));
+    return oldBuild.isPresent()
+        && configurations().simulates(failure.reproducer())
+        && attribution.isUnchangedSince(oldBuild.get());
+  }
+
+  private boolean isNamed(Signature finding) {
+    return series.earlier().entry(finding).filter(Ledger.Entry::isReplayed).isPresent()
+        || shown().anyMatch(finding::equals);
+  }
+
+  private void examine(Failure failure, Attribution attribution)
       throws IOException, EnvironmentException {
     Signature finding = suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST).orElse(null);
     if (finding == null) {
       return;
     }
     Optional<Ledger.Entry> entry = series.earlier().entry(finding);
-    Attribution attribution =
-        new Attribution(
-            failure, replays, observed, () -> hasTime() && usedRuns() < maxRuns(), stop);
-    attribution.checkNeedsOf(
-        finding,
-        entry.filter(Ledger.Entry::isReplayed).isPresent() || shown().anyMatch(finding::equals));
+    attribution.checkNeedsOf(finding, isNamed(finding));
     if (!observed.shows(finding)) {
       attribution.replayWithOnly(finding.needs().kinds()); // Otherwise it would need retests.
     }
