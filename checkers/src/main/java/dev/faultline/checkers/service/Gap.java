@@ -44,6 +44,11 @@ public final class Gap {
   /** The failures that no fault overlapped. They alone are evidence against the system. */
   int evidence;
 
+  /** The evidence since the latest failed comparison, and the most that this has been. */
+  int refusalsInRow;
+
+  int mostRefusalsInRow;
+
   /** For how long sending a request was in vain, after its node had recovered from any fault. */
   long lostNanos;
 
@@ -118,6 +123,7 @@ public final class Gap {
       lastWaitNanos = Math.max(0, failure.completedNanos() - Math.max(sentNanos, fromNanos));
     }
     lastSentNanos = Math.max(lastSentNanos, sentNanos);
+    mostRefusalsInRow = Math.max(mostRefusalsInRow, ++refusalsInRow);
     lastEvidence = failure;
     if (examplesByError.size() < MAX_EXAMPLES) {
       examplesByError.putIfAbsent(Objects.requireNonNull(failure.error()), failure);

@@ -141,7 +141,9 @@ public final class Outages {
   private static double chanceOf(Gap gap) {
     return gap.subject.isArgument()
         ? Gap.probabilityOf(List.of(gap))
-        : StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence);
+        : Math.min(
+            StrictMath.pow(gap.subject.failureRateOutside(gap), gap.evidence),
+            StrictMath.pow(gap.subject.refusalRate(gap), gap.mostRefusalsInRow));
   }
 
   long unexcusedNanos(Gap gap) {

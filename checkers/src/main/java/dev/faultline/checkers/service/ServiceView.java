@@ -171,7 +171,10 @@ public final class ServiceView {
       shards.succeeded(attempt).forEach(this::discardGapsOf);
       anyKind.succeeded(attempt, traits);
       kind.node(attempt.node()).hasAnswered = true;
-      if (!attempt.isFailedComparison()) {
+      if (attempt.isFailedComparison()) {
+        kind.node(attempt.node()).comparisonFailed();
+        kind.cluster.comparisonFailed();
+      } else {
         kind.succeeded(attempt, traits);
         succeeded(kind, attempt);
       }

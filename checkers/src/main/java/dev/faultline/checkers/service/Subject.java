@@ -54,6 +54,7 @@ final class Subject {
 
   private long sampledFailures;
   private long sampledSuccesses;
+  private long failedComparisons;
 
   Subject(OperationKind kind, Trait trait, long servedNanos) {
     this.kind = kind;
@@ -84,6 +85,14 @@ final class Subject {
     }
   }
 
+  /** A failed comparison is no success, but it was not refused either. */
+  void comparisonFailed() {
+    failedComparisons++;
+    if (gap != null) {
+      gap.refusalsInRow = 0;
+    }
+  }
+
   /** Returns the gap that {@code failure} opens or extends; null if a later request succeeded. */
   @Nullable Gap failed(Attempt failure, List<String> description) {
     if (failure.invokedNanos() < lastSuccessNanos) {
@@ -101,10 +110,16 @@ final class Subject {
   double failureRateOutside(Gap excluded) {
     return isArgument()
         ? kind.relapseRate(excluded.evidence)
-        : Math.max(sampledFailureRate(), kind.anyKindThrough(excluded).sampledFailureRate());
+        : Math.max(sampledFailureRate(0), kind.anyKindThrough(excluded).sampledFailureRate(0));
   }
 
-  private double sampledFailureRate() {
-    return (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + 2);
+  /** Like {@link #failureRateOutside} for a node, but among all answers. */
+  double refusalRate(Gap gap) {
+    return Math.max(
+        sampledFailureRate(failedComparisons), kind.anyKindThrough(gap).sampledFailureRate(0));
+  }
+
+  private double sampledFailureRate(long otherAnswers) {
+    return (sampledFailures + 1.0) / (sampledFailures + sampledSuccesses + otherAnswers + 2);
   }
 }

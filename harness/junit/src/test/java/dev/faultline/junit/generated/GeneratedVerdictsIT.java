@@ -150,6 +150,13 @@ class GeneratedVerdictsIT {
   }
 
   @Test
+  void failedComparisonsDoNotMakeRefusalsLookUsual() throws IOException {
+    GeneratedCase generated = new GeneratedCase(94_610_228, directory);
+
+    assertThat(generated.execute()).as(generated::output).isEqualTo(2);
+  }
+
+  @Test
   void aRareKindIsShedLikeAllOthers() throws IOException {
     GeneratedCase generated = new GeneratedCase(27_113_587, directory);
 
