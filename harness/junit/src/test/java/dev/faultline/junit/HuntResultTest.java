@@ -19,6 +19,8 @@ class HuntResultTest {
             scenario ->
                 scenario
                     .option("deviation", "acknowledge-before-commit")
+                    .option("duration", "8s")
+                    .option("rate", "50")
                     .faults("partition:isolate-leader")
                     .workload("register")
                     .seed("1"));

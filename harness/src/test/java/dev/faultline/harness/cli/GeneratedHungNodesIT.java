@@ -78,6 +78,7 @@ class GeneratedHungNodesIT {
                 "run",
                 "--cluster=simulated",
                 "--seed=1",
+                "--recovery=15s",
                 "--out=" + out,
                 "--system=" + store.writeSystemFile(directory)));
 

@@ -27,8 +27,7 @@ class HuntCommandTest {
   @Tag("nightly")
   @Test
   void aFindingIsRepeatedByTheLineThatStandsBelowIt() {
-    Ran hunt =
-        hunt("--deviation", "leader-local-read", "--until-found", "--seed", "1", "--threads", "1");
+    Ran hunt = huntForStaleRead();
     assertThat(hunt.status()).isEqualTo(1);
     String finding = lineWith(hunt.out(), "INVALID");
     String again = lineWith(hunt.out(), "  reproduce  ").replace("  reproduce  ./faultline ", "");
@@ -109,8 +108,7 @@ class HuntCommandTest {
   @Test
   void regressionRunsComeFirst() throws Exception {
     Path regressions = directory.resolve("regressions.txt");
-    Ran hunt =
-        hunt("--deviation", "leader-local-read", "--until-found", "--seed", "1", "--threads", "1");
+    Ran hunt = huntForStaleRead();
     assertThat(lineWith(hunt.out(), "  system ")).isEqualTo("  system     raft, simulated");
     assertThat(regressions).doesNotExist(); // A known bug is none of the system's.
     Files.writeString(
@@ -235,6 +233,18 @@ class HuntCommandTest {
     Ran hunt = hunt("--time-limit", "soon");
     assertThat(hunt.status()).isEqualTo(254);
     assertThat(hunt.err()).contains("--time-limit: ", "soon");
+  }
+
+  /** Its runs are small, because replays name the finding. */
+  private Ran huntForStaleRead() {
+    return hunt(
+        "--deviation=leader-local-read",
+        "--workload=register",
+        "--duration=8s",
+        "--rate=50",
+        "--until-found",
+        "--seed=1",
+        "--threads=1");
   }
 
   private Ran hunt(String... options) {

@@ -169,10 +169,15 @@ final class GeneratedWeek {
   }
 
   List<Outcome> execute() throws IOException {
+    return execute(lastNight);
+  }
+
+  /** Executes only the first {@code nights}. */
+  List<Outcome> execute(int nights) throws IOException {
     Files.createDirectories(directory);
     String campaign = CAMPAIGN.replace("FAULTS", Behavior.pick(MATRICES, random));
     Build build = buildOf(1);
-    for (int night = 1; night <= lastNight; night++) {
+    for (int night = 1; night <= Math.min(nights, lastNight); night++) {
       // Most nights test a new commit, which changes none of the bugs.
       if (night == FIRST_BAD_NIGHT || night == FIX_NIGHT || random.nextInt(4) > 0) {
         build = buildOf(night);

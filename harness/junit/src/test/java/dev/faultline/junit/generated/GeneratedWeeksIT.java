@@ -40,25 +40,27 @@ class GeneratedWeeksIT {
    * spreads to all keys, which leaves the number of dependency cycles unchanged. In the third, a
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
    * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
-   * replay on the kept build. In the last, the simulator pauses and restarts nodes outside the
-   * plan.
+   * replay on the kept build. In the seventh, the simulator pauses and restarts nodes outside the
+   * plan. In the last two, a bug spreads, but crashes conceal most replays or it does so in few runs.
    */
   @ParameterizedTest
   @CsvSource({
-    "9008, RIGHTLY_FIXED",
-    "9108, QUIET_NIGHT",
-    "20007, FINDING_OF_A_BUG",
-    "20029, FINDING_OF_A_BUG",
-    "23019, FINDING_OF_A_BUG",
-    "36029, QUIET_NIGHT",
-    "70016, QUIET_NIGHT"
+    "9008, 9, RIGHTLY_FIXED",
+    "9108, 4, QUIET_NIGHT",
+    "20007, 7, FINDING_OF_A_BUG",
+    "20029, 4, FINDING_OF_A_BUG",
+    "23019, 4, FINDING_OF_A_BUG",
+    "36029, 4, QUIET_NIGHT",
+    "70016, 4, QUIET_NIGHT",
+    "81017, 4, QUIET_NIGHT",
+    "36027, 4, QUIET_NIGHT"
   })
-  void weeksThatAreEasyToMisjudge(long seed, Outcome expected, @TempDir Path directory)
+  void weeksThatAreEasyToMisjudge(long seed, int nights, Outcome expected, @TempDir Path directory)
       throws IOException {
     GeneratedWeek week =
         new GeneratedWeek(seed, directory, new GeneratedWeek.Runs(), new GeneratedWeek.Runs());
 
-    assertThat(week.execute())
+    assertThat(week.execute(nights))
         .as(week::log)
         .contains(Outcome.NEW_BUG_FLAGGED, expected)
         .doesNotContainAnyElementsOf(WRONG);
