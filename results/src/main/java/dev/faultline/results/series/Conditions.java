@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.faults.BackgroundFault;
 import dev.faultline.checkers.faults.DiskLosses;
 import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import dev.faultline.checkers.faults.BackgroundFault;
 
 /**
  * What a run went through, or what a finding needs. Immutable.
@@ -38,7 +38,8 @@ public record Conditions(@JsonValue List<String> names) {
 
   private static final List<String> RESTARTING = List.of(POWER_LOSS, "corrupt", "upgrade");
 
-  private static final List<String> TIMING = List.of(KILL, BackgroundFault.PAUSE, BackgroundFault.NETWORK, "stall");
+  private static final List<String> TIMING =
+      List.of(KILL, BackgroundFault.PAUSE, BackgroundFault.NETWORK, "stall");
 
   /** Bounds the number of {@link #subsets}. */
   private static final int MAX_NEEDED_KINDS = 6;

@@ -2,6 +2,7 @@ package dev.faultline.harness.series;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.results.explain.FailureRate;
 import dev.faultline.results.series.Conditions;
@@ -13,7 +14,6 @@ import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Observations;
 import dev.faultline.results.series.Reproducer;
 import dev.faultline.results.series.Signature;
-import dev.faultline.harness.scenario.GivenOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -262,7 +262,8 @@ final class FollowUps {
       boolean isAlarming =
           !urgent.isEmpty()
               || (priority.applyAsDouble(next) >= ALARMING_EXCESS
-                  && examined.size() + unchanged.size() < MAX_ALARMS + disputes.size() + examinedFindings.size());
+                  && examined.size() + unchanged.size()
+                      < MAX_ALARMS + disputes.size() + examinedFindings.size());
       startNanos = System.nanoTime();
       int runs = mayBeUnchanged && !unchanged.isEmpty() ? 1 : RUNS_PER_EXAMINATION;
       if (!hasTime() || !(isAlarming || usedRuns() + runs <= maxRuns.getAsLong())) {

@@ -153,7 +153,9 @@ final class ServicePhases {
   CompletionStage<?> continueWorkload() {
     return followUp
         .resumeForHangs(run.load, run.environment::stopBackgroundFaults)
-        .thenCompose(_ -> followUp.resumeForFailures(run.load, run.trickle, run.environment::stopBackgroundFaults));
+        .thenCompose(_ ->
+            followUp.resumeForFailures(
+                run.load, run.trickle, run.environment::stopBackgroundFaults));
   }
 
   /** Sends the requests again that still fail. */

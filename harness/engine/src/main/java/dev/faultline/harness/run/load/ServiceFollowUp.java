@@ -159,8 +159,8 @@ public final class ServiceFollowUp {
   }
 
   /**
-   * Resumes {@code load}, which has ended, while requests that cannot be sent again fail. Hangs that
-   * begin meanwhile are tested like earlier ones.
+   * Resumes {@code load}, which has ended, while requests that cannot be sent again fail. Hangs
+   * that begin meanwhile are tested like earlier ones.
    */
   public CompletionStage<?> resumeForFailures(
       ClientLoad load, Trickle trickle, Runnable stopBackgroundFaults) {
@@ -172,12 +172,13 @@ public final class ServiceFollowUp {
     // Full load gives a rare operation many attempts. The later trickle rules out overload.
     trickle.awaitService(startNanos + limit.toNanos() / 3, limit);
     FollowUp followUp = begin();
-    return resumeWhileFailing(load).thenCompose(_ -> {
-      trickle.endWait();
-      int suspects = view.hangs().suspects(longTimeout);
-      end(followUp, true);
-      return testHangs(load, suspects, startNanos, stopBackgroundFaults);
-    });
+    return resumeWhileFailing(load)
+        .thenCompose(_ -> {
+          trickle.endWait();
+          int suspects = view.hangs().suspects(longTimeout);
+          end(followUp, true);
+          return testHangs(load, suspects, startNanos, stopBackgroundFaults);
+        });
   }
 
   private CompletionStage<?> resumeWhileFailing(ClientLoad load) {
