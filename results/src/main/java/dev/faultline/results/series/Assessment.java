@@ -138,7 +138,8 @@ public final class Assessment {
     for (Entry entry : entries) {
       unused.remove(entry.signature().id());
       IntStream.range(0, entry.baseline().raises())
-          .forEach(raises -> unused.remove(Baseline.raised(raises).raiseId(entry.signature())));
+          .forEach(raises -> unused.remove(Baseline.storedId(entry.signature(), raises)));
+      entry.levels().forEach(it -> it.baseline().idOf(it.signature()).ifPresent(unused::remove));
     }
     Stream.concat(
             observations.failures.stream(),
@@ -198,26 +199,34 @@ public final class Assessment {
     Entry entry = known.orElseGet(() -> newEntry(signature, failures));
     Optional<String> acceptance = acceptance(entry, failures);
     Map<String, Rate> rates = rates(signature, /* countsAmbiguous= */ true);
+    String worseId = Baseline.worseId(signature, night.build());
     Optional<String> increase =
         entry
             .baseline()
             .increase(rates(signature, /* countsAmbiguous= */ false))
             .or(() -> Optional.ofNullable(observations.worse.get(signature.id())))
-            .filter(_ -> !entry.firstBad().build().equals(night.build()));
-    String raiseId = entry.baseline().raiseId(signature);
+            .filter(_ -> !entry.firstBad().build().equals(night.build()))
+            .filter(_ -> !accepted.containsKey(worseId));
     Baseline baseline = entry.baseline();
-    boolean isRebased =
-        accepted.containsKey(raiseId) || (increase.isPresent() && acceptance.isEmpty());
-    if (accepted.containsKey(raiseId)) {
-      // The state lacks the night that printed this identifier.
-      baseline = Baseline.raised(baseline.raises() + 1).plus(rates, failures);
+    // The state may lack the night that printed an identifier.
+    Optional<String> forgottenId =
+        Stream.of(worseId, Baseline.storedId(signature, baseline.raises()))
+            .filter(accepted::containsKey)
+            .filter(id -> entry.levels().noneMatch(it -> id.equals(it.baseline().acceptingId())))
+            .findFirst();
+    boolean isRebased = forgottenId.isPresent() || (increase.isPresent() && acceptance.isEmpty());
+    if (forgottenId.isPresent()) {
+      baseline = baseline.raised(forgottenId.get()).plus(rates, failures);
       increase = Optional.empty();
     } else if (increase.isPresent() && acceptance.isEmpty()) {
       // A user who accepts the finding later has seen this rate.
-      baseline = Baseline.raised(baseline.raises()).plus(rates, failures);
+      baseline = baseline.emptied().plus(rates, failures);
     } else if (increase.isPresent()) {
       baseline =
-          baseline.withWorse(entry.keptBuild() == null ? null : night.build(), rates, failures);
+          baseline.withWorse(
+              new Baseline.Level(
+                  entry.keptBuild() == null ? null : night.build(),
+                  baseline.raised(worseId).plus(rates, failures)));
     } else if (known.isEmpty() || !hasOpenSibling(signature)) {
       baseline = baseline.plus(rates, failures);
     }
@@ -233,7 +242,7 @@ public final class Assessment {
       report(
           Status.WORSE,
           updated,
-          acceptance.isPresent() ? raiseId : signature.id(),
+          acceptance.isPresent() ? worseId : signature.id(),
           increase.get(),
           failures);
     } else if (acceptance.isPresent()) {
@@ -253,7 +262,7 @@ public final class Assessment {
           Status.WORSE,
           updated,
           signature.id(),
-          "%s needed %s; %s"
+          "the harm of %s, which needs %s; %s"
               .formatted(
                   stronger.get().id(), stronger.get().needs().describe(), describeBuilds(updated)),
           failures);

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * increase would then never be significant.
  *
  * @param rates by {@linkplain Failure#stratum stratum}
- * @param raises how often users have accepted a higher rate
+ * @param raises orders the levels of a finding; 0 for the first
+ * @param acceptingId the identifier that was printed for this level; null for the first, and for
+ *     those of earlier releases
  * @param shares by stratum, the highest {@linkplain Extent#share share} of violations in a run
  * @param otherLevels the states that users accepted before this one, and any reported as worse
  *     since
@@ -26,6 +29,7 @@ record Baseline(
     Map<String, Rate> rates,
     int nights,
     int raises,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String acceptingId,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<String, Double> shares,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
@@ -33,8 +37,11 @@ record Baseline(
   /** A baseline without other levels, and the build that the state keeps for it, if any. */
   record Level(@Nullable String build, Baseline baseline) {}
 
-  static final Baseline NONE = raised(0);
+  static final Baseline NONE = new Baseline(Map.of(), 0, 0, null, Map.of(), List.of());
   private static final int MAX_NIGHTS = 7;
+
+  /** Each level keeps a build, so only the first and this many later ones are remembered. */
+  private static final int MAX_LEVELS = 7;
 
   /** One night in a thousand exceeds this many standard deviations by chance. */
   private static final double MIN_DEVIATIONS = 3.1;
@@ -58,34 +65,49 @@ record Baseline(
         .filter(each -> nights < MAX_NIGHTS || !shares.containsKey(each.stratum()))
         .forEach(each -> highest.merge(each.stratum(), each.extent().share(), Math::max));
     highest.keySet().retainAll(all.keySet());
-    return new Baseline(all, nights + 1, raises, highest, otherLevels);
+    return new Baseline(all, nights + 1, raises, acceptingId, highest, otherLevels);
   }
 
-  /** Returns an empty baseline, after users have accepted a worse state this many {@code times}. */
-  static Baseline raised(int times) {
-    return new Baseline(Map.of(), 0, times, Map.of(), List.of());
+  /** Returns this level without its nights. */
+  Baseline emptied() {
+    return new Baseline(Map.of(), 0, raises, acceptingId, Map.of(), List.of());
   }
 
-  /** Remembers the night that {@link #raiseId} is to accept. */
-  Baseline withWorse(@Nullable String build, Map<String, Rate> tonight, List<Failure> failures) {
-    return with(
-        Stream.concat(
-                otherLevels.stream().filter(each -> each.baseline.raises < raises),
-                Stream.of(new Level(build, raised(raises + 1).plus(tonight, failures))))
-            .toList());
+  /** Returns an empty level above all others, which {@code id} accepts. */
+  Baseline raised(String id) {
+    int highest = otherLevels.stream().mapToInt(it -> it.baseline.raises).reduce(raises, Math::max);
+    return new Baseline(Map.of(), 0, highest + 1, id, Map.of(), List.of());
+  }
+
+  /** Remembers a night that was reported as worse, since users may accept it later. */
+  Baseline withWorse(Level worse) {
+    List<Level> levels = new ArrayList<>(otherLevels);
+    levels.removeIf(each -> Objects.equals(each.baseline.acceptingId, worse.baseline.acceptingId));
+    levels.add(worse);
+    levels.sort(Comparator.comparingInt(each -> each.baseline.raises));
+    if (levels.size() > MAX_LEVELS) {
+      levels.remove(levels.getFirst().baseline.raises == 0 ? 1 : 0);
+    }
+    return with(levels);
   }
 
   Baseline with(List<Level> others) {
-    return new Baseline(rates, nights, raises, shares, others);
+    return new Baseline(rates, nights, raises, acceptingId, shares, others);
   }
 
-  /** Returns whether users accept this level. The lowest needs only the finding's identifier. */
-  boolean isAccepted(Signature finding, Set<String> acceptedIds) {
-    return raises == 0 || acceptedIds.contains(raised(raises - 1).raiseId(finding));
+  /** Returns the identifier that accepts this level; empty for the first, which needs none. */
+  Optional<String> idOf(Signature finding) {
+    return Optional.ofNullable(acceptingId)
+        .or(() -> raises == 0 ? Optional.empty() : Optional.of(storedId(finding, raises - 1)));
   }
 
-  /** Returns the identifier that accepts the next higher rate of a finding. */
-  String raiseId(Signature finding) {
+  /** Returns the identifier that accepts a finding as bad as it is in one build, and no worse. */
+  static String worseId(Signature finding, String build) {
+    return FindingIds.of(finding.id(), "worse in " + build);
+  }
+
+  /** Earlier releases printed one identifier for every state above the level {@code raises}. */
+  static String storedId(Signature finding, int raises) {
     return FindingIds.of(finding.id(), "more often " + raises);
   }
 

@@ -109,7 +109,7 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
       List<Entry> all =
           levels().sorted(Comparator.comparingInt(each -> each.baseline.raises())).toList();
       return all.reversed().stream()
-          .filter(each -> each.baseline.isAccepted(signature, acceptedIds))
+          .filter(each -> each.baseline.idOf(signature).stream().allMatch(acceptedIds::contains))
           .findFirst()
           .orElse(all.getFirst());
     }
@@ -121,7 +121,7 @@ public record Ledger(List<Night> nights, List<String> configurations, List<Entry
     }
   }
 
-  /** Moves each finding to the worst state that was reported, and that users now accept. */
+  /** Moves each finding to the latest state that was reported, and that users now accept. */
   public Ledger withAccepted(Set<String> acceptedIds) {
     return new Ledger(
         nights,

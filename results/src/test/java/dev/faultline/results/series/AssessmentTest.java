@@ -217,8 +217,59 @@ class AssessmentTest {
     accepted.remove(raiseId);
     runs(35, 40, "kill", LOST);
     assertThat(endNight("d")).containsExactly(Status.WORSE);
-    assertThat(findings.getFirst().acceptingId()).isEqualTo(raiseId);
     assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("a");
+
+    accepted.put(raiseId, "known");
+    runs(35, 40, "kill", LOST);
+    assertThat(endNight("e")).containsExactly(Status.ACCEPTED);
+  }
+
+  @Test
+  void anIdentifierThatIsAcceptedLateDoesNotAcceptALaterRegression() {
+    runs(6, 200, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    runs(50, 200, "kill", LOST);
+    endNight("b");
+    String reviewed = findings.getFirst().acceptingId();
+    runs(190, 200, "kill", LOST);
+    endNight("c");
+    accepted.put(reviewed, "known");
+
+    runs(190, 200, "kill", LOST);
+    assertThat(endNight("d")).containsExactly(Status.WORSE);
+    runs(50, 200, "kill", LOST);
+    assertThat(endNight("e")).containsExactly(Status.ACCEPTED);
+    assertThat(ledger.entries().getFirst().keptBuild()).isEqualTo("b");
+  }
+
+  @Test
+  void aSeriesKeepsOnlyTheLatestWorseBuilds() {
+    runs(6, 200, "kill", LOST);
+    endNight("first");
+    acceptAll();
+    for (int night = 1; night <= 10; night++) {
+      runs(50, 200, "kill", LOST);
+      endNight("" + night);
+    }
+
+    assertThat(ledger.entries().getFirst().levels().map(Ledger.Entry::keptBuild))
+        .containsExactly("first", "4", "5", "6", "7", "8", "9", "10");
+  }
+
+  @Test
+  void theSecondIdentifierOfAnEarlierReleaseStillAcceptsAHigherRate() {
+    runs(6, 200, "kill", LOST);
+    endNight("a");
+    acceptAll();
+    accepted.put("F-8a8cffa1", "more often");
+
+    for (String build : List.of("b", "c")) {
+      runs(50, 200, "kill", LOST);
+      assertThat(endNight(build)).containsExactly(Status.ACCEPTED);
+    }
+    runs(190, 200, "kill", LOST);
+    assertThat(endNight("d")).containsExactly(Status.WORSE);
   }
 
   @ParameterizedTest

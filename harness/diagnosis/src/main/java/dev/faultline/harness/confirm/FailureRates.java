@@ -258,7 +258,11 @@ public record FailureRates(
           .formatted(retests, oldBuild.orElseThrow().rate().formatCounts());
     }
     return missingRuns() > 0
-        ? "%s passed, and a fix needs about %d more".formatted(retests, missingRuns())
+        ? "%s passed, and a fix needs about %d more%s"
+            .formatted(
+                retests,
+                missingRuns(),
+                runsToFifthFailure > 0 ? "" : ", including some that measure the old build")
         : conclusion()
             .replaceFirst("^Weak evidence: ", "")
             .replaceFirst("; (repeat|pass it).*", "");
