@@ -41,8 +41,7 @@ class GeneratedWeeksIT {
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
    * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
    * replay on the kept build. In the seventh, the simulator pauses and restarts nodes outside the
-   * plan. In the last two, a bug spreads, but crashes conceal most replays or it does so in few
-   * runs.
+   * plan. In the next two, a bug spreads, but crashes conceal most replays or it does so in few runs. In the last, a shard can afford only four replays.
    */
   @ParameterizedTest
   @CsvSource({
@@ -54,7 +53,8 @@ class GeneratedWeeksIT {
     "36029, 4, QUIET_NIGHT",
     "70016, 4, QUIET_NIGHT",
     "81017, 4, QUIET_NIGHT",
-    "36027, 4, QUIET_NIGHT"
+    "36027, 4, QUIET_NIGHT",
+    "82029, 4, QUIET_NIGHT"
   })
   void weeksThatAreEasyToMisjudge(long seed, int nights, Outcome expected, @TempDir Path directory)
       throws IOException {

@@ -332,13 +332,23 @@ final class FollowUps {
   private boolean isUnchanged(Failure failure, Attribution attribution)
       throws IOException, EnvironmentException {
     Optional<Signature> finding =
-        suspectsOf(failure).stream()
-            .min(FEWEST_NEEDS_FIRST)
-            .filter(each -> observed.shows(each) && isNamed(each));
+        suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST).filter(this::isNamed);
     Optional<UnaryOperator<Candidate>> oldBuild = finding.flatMap(each -> oldBuild(each, failure));
-    return oldBuild.isPresent()
-        && configurations().simulates(failure.reproducer())
-        && attribution.isUnchangedSince(oldBuild.get());
+    if (oldBuild.isEmpty()
+        || !configurations().simulates(failure.reproducer())
+        || !attribution.isUnchangedSince(oldBuild.get())) {
+      return false;
+    }
+    showPresence(finding.orElseThrow(), attribution);
+    return true;
+  }
+
+  /** A finding that tonight's runs have not shown on its own would need retests. */
+  private void showPresence(Signature finding, Attribution attribution)
+      throws IOException, EnvironmentException {
+    if (!observed.shows(finding)) {
+      attribution.replayWithOnly(finding.needs().kinds());
+    }
   }
 
   private boolean isNamed(Signature finding) {
@@ -354,9 +364,7 @@ final class FollowUps {
     }
     Optional<Ledger.Entry> entry = series.earlier().entry(finding);
     attribution.checkNeedsOf(finding, isNamed(finding));
-    if (!observed.shows(finding)) {
-      attribution.replayWithOnly(finding.needs().kinds()); // Otherwise it would need retests.
-    }
+    showPresence(finding, attribution);
     // A finding from that replay may explain the other violations.
     elapsedNanos += System.nanoTime() - startNanos;
     nameNewFailures();
