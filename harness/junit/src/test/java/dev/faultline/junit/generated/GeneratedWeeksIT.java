@@ -41,7 +41,8 @@ class GeneratedWeeksIT {
    * crash that needs no fault is fixed, and one with the same error remains. In the next two, a bug
    * spreads in runs that also have the violations of another. In the sixth, a crash conceals the
    * replay on the kept build. In the seventh, the simulator pauses and restarts nodes outside the
-   * plan. In the next two, a bug spreads, but crashes conceal most replays or it does so in few runs. In the last, a shard can afford only four replays.
+   * plan. In the next two, a bug spreads, but crashes conceal most replays or it does so in few
+   * runs. In the last, a shard can afford only four replays.
    */
   @ParameterizedTest
   @CsvSource({
