@@ -83,7 +83,8 @@
     <hppc.version>0.13.0</hppc.version>
     <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <jetcd.version>0.8.8</jetcd.version>
+    <!-- 0.8.8 calls a method of Vert.x 4, which Vert.x 5 lacks. -->
+    <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>

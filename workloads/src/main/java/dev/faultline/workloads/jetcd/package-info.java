@@ -8,7 +8,7 @@
  * UNAVAILABLE} (etcd#18424, jetcd#1444).
  *
  * <p><b>The design.</b> Each client has its own jetcd {@code Client} for its one node. {@link
- * dev.faultline.workloads.jetcd.JetcdClientFactory} configures it as follows (jetcd 0.8):
+ * dev.faultline.workloads.jetcd.JetcdClientFactory} configures it as follows (jetcd 0.8.7):
  *
  * <ul>
  *   <li><em>No retries.</em> The client sets {@code retryMaxAttempts(0)}, and never enables the
