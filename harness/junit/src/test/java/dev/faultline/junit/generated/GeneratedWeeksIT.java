@@ -55,7 +55,7 @@ class GeneratedWeeksIT {
     "70016, 4, QUIET_NIGHT",
     "81017, 4, QUIET_NIGHT",
     "36027, 4, QUIET_NIGHT",
-    "82029, 4, QUIET_NIGHT"
+    "82029, 5, QUIET_NIGHT"
   })
   void weeksThatAreEasyToMisjudge(long seed, int nights, Outcome expected, @TempDir Path directory)
       throws IOException {
