@@ -66,6 +66,8 @@ class AssessmentTest {
     runs(1, 5, "kill", LOST);
 
     assertThat(endNight("b")).containsExactly(Status.WORSE, Status.ACCEPTED);
+    assertThat(findings.getFirst().reason())
+        .startsWith("the harm of F-4e724c83, which needs power-loss");
   }
 
   @Test

@@ -205,11 +205,11 @@ final class Attribution {
     Conditions needs = kindsOf(known.stream().filter(each -> !hidden.contains(each)).toList());
     Conditions all = failure.kinds();
     Conditions knownNeeds = kindsOf(hidden);
-    boolean hasChanged =
-        oldBuild.isPresent() && !needs.includes(all) && hasOnlyHarmGrownSince(oldBuild.get());
-    boolean mayBeNew =
-        isOnlyListed
-            || (oldBuild.isPresent() && !needs.includes(all) && mayBeWorseThan(oldBuild.get()));
+    if (needs.includes(all)) {
+      return;
+    }
+    boolean hasChanged = oldBuild.isPresent() && hasOnlyHarmGrownSince(oldBuild.get());
+    boolean mayBeNew = isOnlyListed || (oldBuild.isPresent() && mayBeWorseThan(oldBuild.get()));
     // An error message identifies its bug, so further faults make it no new finding.
     boolean namesCause = failure.signature().harm().namesCause();
     List<Conditions> others =

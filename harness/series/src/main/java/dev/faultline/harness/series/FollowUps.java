@@ -281,6 +281,7 @@ final class FollowUps {
               : new Attribution(
                   failure, replays, observed, () -> hasTime() && usedRuns() < maxRuns(), stop);
       if (mayBeUnchanged && isUnchanged(failure, attribution)) {
+        showPresence(simplestSuspectOf(failure).orElseThrow(), attribution);
         unchanged.put(next, attribution);
         unchangedClasses.add(classOf(failure));
       } else {
@@ -331,16 +332,15 @@ final class FollowUps {
    */
   private boolean isUnchanged(Failure failure, Attribution attribution)
       throws IOException, EnvironmentException {
-    Optional<Signature> finding =
-        suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST).filter(this::isNamed);
-    Optional<UnaryOperator<Candidate>> oldBuild = finding.flatMap(each -> oldBuild(each, failure));
-    if (oldBuild.isEmpty()
-        || !configurations().simulates(failure.reproducer())
-        || !attribution.isUnchangedSince(oldBuild.get())) {
-      return false;
-    }
-    showPresence(finding.orElseThrow(), attribution);
-    return true;
+    Optional<UnaryOperator<Candidate>> oldBuild =
+        simplestSuspectOf(failure).filter(this::isNamed).flatMap(each -> oldBuild(each, failure));
+    return oldBuild.isPresent()
+        && configurations().simulates(failure.reproducer())
+        && attribution.isUnchangedSince(oldBuild.get());
+  }
+
+  private Optional<Signature> simplestSuspectOf(Failure failure) {
+    return suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST);
   }
 
   /** A finding that tonight's runs have not shown on its own would need retests. */
@@ -358,7 +358,7 @@ final class FollowUps {
 
   private void examine(Failure failure, Attribution attribution)
       throws IOException, EnvironmentException {
-    Signature finding = suspectsOf(failure).stream().min(FEWEST_NEEDS_FIRST).orElse(null);
+    Signature finding = simplestSuspectOf(failure).orElse(null);
     if (finding == null) {
       return;
     }
