@@ -65,7 +65,7 @@ class CiRecipesIT {
 
     Path artifact = action(merger, "hunt merge shards/*", true, 1);
 
-    assertThat(names(artifact)).contains("hunt.json", "12%3A30%3F").containsOnlyOnce("report.html");
+    assertThat(names(artifact)).contains("hunt.json", "12%3A30%3F", "report.html");
     assertThat(merger.directory().resolve("summary")).content().contains("INVALID");
     assertThat(merger.directory().resolve("hunt-regressions.txt")).content().contains("# build ");
     shell(merger, 1, "rm -r shards/*/2*; ./faultline hunt merge shards/* --out without-runs");
@@ -230,7 +230,10 @@ class CiRecipesIT {
 
   private static void assertPublished(Path results) throws IOException {
     assertThat(results.resolve("junit.xml")).content().contains("<failure");
-    assertThat(names(results)).filteredOn("report.html"::equals).hasSameSizeAs(SHARDS);
+    assertThat(names(results))
+        .filteredOn("report.html"::equals)
+        .as("each shard's run, and the replay that named its finding")
+        .hasSize(2 * SHARDS.size());
   }
 
   private static List<String> names(Path root) throws IOException {

@@ -163,10 +163,14 @@ public final class Assessment {
             other -> !other.equals(finding) && other.explains(finding.with(failure.original())));
   }
 
-  /** Returns a finding that can have caused every failure of {@code finding}. */
+  /**
+   * Returns a finding that can have caused every failure of {@code finding}. An open one takes those of an accepted
+   * finding only in a night that has shown it.
+   */
   private Optional<Signature> hiding(Signature finding) {
     return Stream.concat(
-            earlier.unfixed().map(Entry::signature),
+            earlier.unfixed().map(Entry::signature)
+                .filter(other -> accepted.containsKey(other.id()) || !accepted.containsKey(finding.id())),
             observations.failures.stream().map(each -> each.signature().with(each.kinds())))
         .filter(other -> other.hides(finding))
         .findFirst();
@@ -207,6 +211,7 @@ public final class Assessment {
             .or(() -> Optional.ofNullable(observations.worse.get(signature.id())))
             .filter(_ -> !entry.firstBad().build().equals(night.build()))
             .filter(_ -> !accepted.containsKey(worseId));
+    boolean isUndecided = observations.undecided.contains(signature.with(Conditions.NONE).id());
     Baseline baseline = entry.baseline();
     // The state may lack the night that printed an identifier.
     Optional<String> forgottenId =
@@ -227,7 +232,7 @@ public final class Assessment {
               new Baseline.Level(
                   entry.keptBuild() == null ? null : night.build(),
                   baseline.raised(worseId).plus(rates, failures)));
-    } else if (known.isEmpty() || !hasOpenSibling(signature)) {
+    } else if (known.isEmpty() || !(isUndecided || hasOpenSibling(signature))) {
       baseline = baseline.plus(rates, failures);
     }
     Entry updated = withFailures(entry, baseline, isRebased, failures);
@@ -246,7 +251,6 @@ public final class Assessment {
           increase.get(),
           failures);
     } else if (acceptance.isPresent()) {
-      boolean isUndecided = observations.undecided.contains(signature.with(Conditions.NONE).id());
       String reason =
           isUndecided
               ? "accepted, but this build may have a worse or another bug"

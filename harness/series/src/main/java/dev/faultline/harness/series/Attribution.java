@@ -43,7 +43,7 @@ final class Attribution {
   private static final int PENALTY = 3;
   private static final int PAIRS_PER_POINT = 4;
 
-  /** A night cannot pass if its time limit ends a sign test at this score or more. */
+  /** A night cannot pass if its time limit ends a sign test at this score or more, or a promising one at 0. */
   private static final int SUSPICIOUS_SCORE = 4;
 
   /** Two builds share no beginning of a run, so fewer of their pairs differ. */
@@ -359,7 +359,7 @@ final class Attribution {
         return false;
       }
       if (stop.isDone()) {
-        if (score >= SUSPICIOUS_SCORE) {
+        if (score >= (isPromising ? 0 : SUSPICIOUS_SCORE)) {
           observed.addUndecided(failure.signature());
         }
         return false;

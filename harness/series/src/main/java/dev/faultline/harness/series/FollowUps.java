@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.vary.Candidate;
+import dev.faultline.results.series.Extent;
 import dev.faultline.results.series.Failure;
 import dev.faultline.results.series.Ledger;
 import dev.faultline.results.series.Night;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -243,7 +245,15 @@ final class FollowUps {
                 / (1
                     + examinedClasses.count(classOf(failures.get(i)))
                     + unchangedClasses.count(classOf(failures.get(i))));
-    while (!suspicions.isEmpty() && !stop.isDone()) {
+    Predicate<Integer> isInDoubt = i -> isInDoubt(failures.get(i), suspicions.getOrDefault(i, 0.0));
+    while (!stop.isDone()) {
+      startNanos = System.nanoTime();
+      if (!hasTime()) {
+        suspicions.keySet().removeIf(isInDoubt.negate());
+      }
+      if (suspicions.isEmpty()) {
+        return;
+      }
       List<Integer> urgent =
           suspicions.keySet().stream().filter(i -> isUrgent(failures.get(i))).toList();
       int next =
@@ -264,16 +274,15 @@ final class FollowUps {
               || (priority.applyAsDouble(next) >= ALARMING_EXCESS
                   && examined.size() + unchanged.size()
                       < MAX_ALARMS + disputes.size() + examinedFindings.size());
-      startNanos = System.nanoTime();
       int runs = mayBeUnchanged && !unchanged.isEmpty() ? 1 : RUNS_PER_EXAMINATION;
-      if (!hasTime() || !(isAlarming || usedRuns() + runs <= maxRuns.getAsLong())) {
+      if (!isAlarming && usedRuns() + runs > maxRuns.getAsLong()) {
         return;
       }
       if (examinedClasses.count(classOf(failure)) == MAX_EXAMINED_OF_CLASS) {
         suspicions.keySet().removeIf(i -> classOf(failures.get(i)).equals(classOf(failure)));
         continue;
       }
-      examinedFindings.addAll(suspectsOf(failure));
+      List<Signature> suspects = suspectsOf(failure);
       examinedCheckers.add(checkersOf(failure));
       Attribution attribution =
           unchanged.containsKey(next)
@@ -285,14 +294,35 @@ final class FollowUps {
         unchanged.put(next, attribution);
         unchangedClasses.add(classOf(failure));
       } else {
+        examine(failure, attribution);
+        if (stop.isDone()) {
+          break;
+        }
         suspicions.remove(next);
         examined.add(next);
         examinedClasses.add(classOf(failure));
-        examine(failure, attribution);
       }
+      examinedFindings.addAll(suspects);
       elapsedNanos += System.nanoTime() - startNanos;
       nameNewFailures();
     }
+    nameNewFailures();
+    suspicions.keySet().stream()
+        .filter(isInDoubt)
+        .forEach(i -> observed.addUndecided(failures.get(i).signature()));
+  }
+
+  /**
+   * Returns whether only an examination could let the night pass, because an open finding may have
+   * caused {@code failure}, or a new build has clearly more violations than the first nights had.
+   */
+  private boolean isInDoubt(Failure failure, double suspicion) {
+    Extent extent = failure.extent();
+    Extent usual = new Extent(Math.round(extent.violations() / suspicion), extent.operations());
+    return !examinedFindings.containsAll(suspectsOf(failure))
+        && (disputed(failure).isPresent()
+            || (extent.clearlyExceeds(usual)
+                && simplestSuspectOf(failure).flatMap(it -> oldBuild(it, failure)).isPresent()));
   }
 
   /** Returns 1 for a failure that harms as much as the worst in its finding's first nights. */
@@ -391,13 +421,16 @@ final class FollowUps {
 
   /**
    * Returns what moves {@code failure} to the build with which {@code finding} is compared. Its
-   * runs also have the findings that need fewer faults, so that is the latest of their kept builds,
+   * runs also have the accepted or present findings that need fewer faults, so that is the latest of their kept builds,
    * provided that it had this finding.
    */
   private Optional<UnaryOperator<Candidate>> oldBuild(Signature finding, Failure failure) {
     List<Signature> involved =
         Stream.concat(
-                Stream.of(finding), suspectsOf(failure).stream().filter(it -> it.hides(finding)))
+                Stream.of(finding),
+                suspectsOf(failure).stream()
+                    .filter(it -> it.hides(finding))
+                    .filter(it -> series.acceptedIds().contains(it.id()) || observed.shows(it)))
             .toList();
     List<Ledger.Entry> entries =
         involved.stream().flatMap(each -> series.earlier().entry(each).stream()).toList();
