@@ -295,7 +295,8 @@ class UntestedBuildTest {
     Ran ran = start(HUNT + "--plan=" + lateFault());
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(2);
-    assertThat(ran.out()).contains("11 runs did not count; in the first, ", "UNKNOWN  no run was conclusive");
+    assertThat(ran.out())
+        .contains("11 runs did not count; in the first, ", "UNKNOWN  no run was conclusive");
   }
 
   @Test

@@ -164,13 +164,16 @@ public final class Assessment {
   }
 
   /**
-   * Returns a finding that can have caused every failure of {@code finding}. An open one takes those of an accepted
-   * finding only in a night that has shown it.
+   * Returns a finding that can have caused every failure of {@code finding}. An open one takes
+   * those of an accepted finding only in a night that has shown it.
    */
   private Optional<Signature> hiding(Signature finding) {
     return Stream.concat(
-            earlier.unfixed().map(Entry::signature)
-                .filter(other -> accepted.containsKey(other.id()) || !accepted.containsKey(finding.id())),
+            earlier
+                .unfixed()
+                .map(Entry::signature)
+                .filter(other ->
+                    accepted.containsKey(other.id()) || !accepted.containsKey(finding.id())),
             observations.failures.stream().map(each -> each.signature().with(each.kinds())))
         .filter(other -> other.hides(finding))
         .findFirst();

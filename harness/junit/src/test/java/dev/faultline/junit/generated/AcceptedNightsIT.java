@@ -123,7 +123,9 @@ class AcceptedNightsIT {
       each.onRunStart =
           () -> {
             if (runs.incrementAndGet() == RUNS + replays) {
-              new CompletableFuture<>().completeOnTimeout(true, LIMIT_SECONDS, TimeUnit.SECONDS).join();
+              new CompletableFuture<>()
+                  .completeOnTimeout(true, LIMIT_SECONDS, TimeUnit.SECONDS)
+                  .join();
             }
           };
     }

@@ -43,7 +43,10 @@ final class Attribution {
   private static final int PENALTY = 3;
   private static final int PAIRS_PER_POINT = 4;
 
-  /** A night cannot pass if its time limit ends a sign test at this score or more, or a promising one at 0. */
+  /**
+   * A night cannot pass if its time limit ends a sign test at this score or more, or a promising
+   * one at 0.
+   */
   private static final int SUSPICIOUS_SCORE = 4;
 
   /** Two builds share no beginning of a run, so fewer of their pairs differ. */

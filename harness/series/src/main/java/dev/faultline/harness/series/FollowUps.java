@@ -421,8 +421,8 @@ final class FollowUps {
 
   /**
    * Returns what moves {@code failure} to the build with which {@code finding} is compared. Its
-   * runs also have the accepted or present findings that need fewer faults, so that is the latest of their kept builds,
-   * provided that it had this finding.
+   * runs also have the accepted or present findings that need fewer faults, so that is the latest
+   * of their kept builds, provided that it had this finding.
    */
   private Optional<UnaryOperator<Candidate>> oldBuild(Signature finding, Failure failure) {
     List<Signature> involved =
