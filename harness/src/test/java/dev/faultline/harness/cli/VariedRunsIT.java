@@ -106,8 +106,8 @@ class VariedRunsIT {
     assertThat(smallest.get("nodes")).hasSize(1);
     assertThat(latest().planJson()).content().contains("failpoint");
     assertThat(MoreFiles.listFiles(directory.resolve("results/runs")))
-        .as("two runs and the link")
-        .hasSize(3);
+        .as("two runs, their builds and the link")
+        .hasSize(4);
     JsonNode result = confirm("-Dsave=persist -DATOMIC", 10, 2);
     assertThat(result.at("/newBuild/passed").asInt()).isPositive();
   }
