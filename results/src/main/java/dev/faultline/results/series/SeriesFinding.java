@@ -31,7 +31,9 @@ public record SeriesFinding(
     /** A known harm needs weaker faults than before, or occurs more often. */
     WORSE,
     KNOWN,
-    /** It is accepted, but the time ran out while replays pointed to a worse or another bug. */
+    /**
+     * It is accepted, but the replays that had to exclude a worse or another bug decided nothing.
+     */
     UNDECIDED,
     FIXED,
     NOT_SEEN,
@@ -50,7 +52,7 @@ public record SeriesFinding(
 
   /** Why a night with an {@linkplain Status#UNDECIDED undecided} finding cannot pass. */
   public static final String UNFINISHED_REPLAYS =
-      "the time ran out during the replays of an accepted finding; raise --time-limit";
+      "the replays of an accepted finding decided nothing; raise --time-limit if it ended them";
 
   /** A finding in JSON output. */
   public record Summary(

@@ -40,6 +40,8 @@ final class GeneratedWeek {
   enum Outcome {
     NEW_BUG_FLAGGED,
     NEW_BUG_MISSED,
+    /** Such a night was at least not green, because its replays were in doubt. */
+    UNDECIDED_NIGHT,
     /** The night met only accepted bugs, and reported no violation. */
     QUIET_NIGHT,
     /** Such a night was also UNKNOWN, because those bugs left too little evidence. */
@@ -322,6 +324,9 @@ final class GeneratedWeek {
     openIds = firstGroups(NEW, output.substring(Math.max(0, output.lastIndexOf("\nINVALID"))));
     if (met.contains(added) && !metBefore.contains(added)) {
       outcomes.add(exitCode == 1 ? Outcome.NEW_BUG_FLAGGED : Outcome.NEW_BUG_MISSED);
+      if (exitCode == 2 && output.contains("undecided")) {
+        outcomes.add(Outcome.UNDECIDED_NIGHT);
+      }
     }
     if (known.containsAll(build.bugs)) {
       if (output.contains("last good")) {

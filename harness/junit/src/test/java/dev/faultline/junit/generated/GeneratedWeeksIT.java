@@ -68,6 +68,15 @@ class GeneratedWeeksIT {
         .doesNotContainAnyElementsOf(WRONG);
   }
 
+  /** A bug spreads to all keys, and another accepted bug conceals that in every variation. */
+  @Test
+  void aNightWhoseReplaysAreAllConcealedIsNotGreen(@TempDir Path directory) throws IOException {
+    GeneratedWeek week =
+        new GeneratedWeek(84004, directory, new GeneratedWeek.Runs(), new GeneratedWeek.Runs());
+
+    assertThat(week.execute(4)).as(week::log).contains(Outcome.UNDECIDED_NIGHT);
+  }
+
   @Test
   void nightsReportWhatChanged(@TempDir Path directory) throws IOException {
     // The default weeks include a hunt, a killed night and a slower build.

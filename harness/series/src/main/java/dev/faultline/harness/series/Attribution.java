@@ -300,6 +300,9 @@ final class Attribution {
       observed.addWorse(
           known.signature(),
           "in the same runs, its violations rose from %d to %d".formatted(sum(old), sum(present)));
+    } else if (hasOnlyHarmGrownSince(oldBuild) && (present.isEmpty() || old.isEmpty())) {
+      // Other violations have concealed every pair, so nothing contradicts the one replay.
+      observed.addUndecided(failure.signature());
     }
   }
 
