@@ -58,7 +58,7 @@ public final class Observations {
   /** The findings whose failures had as much harm with only the needs of another finding. */
   @JsonProperty SortedSet<String> refuted = new TreeSet<>();
 
-  /** The harms, as findings without needs, whose promising experiments were cut short. */
+  /** The harms, as findings without needs, whose necessary experiments decided nothing. */
   @JsonProperty SortedSet<String> undecided = new TreeSet<>();
 
   /** Reads those of a night; none if an earlier release stored it. */
@@ -157,7 +157,7 @@ public final class Observations {
     refuted.add(finding.id());
   }
 
-  /** Notes that a promising experiment on a failure with this signature was cut short. */
+  /** Notes that a necessary experiment on a failure with this signature decided nothing. */
   public void addUndecided(Signature failure) {
     undecided.add(failure.with(Conditions.NONE).id());
   }
