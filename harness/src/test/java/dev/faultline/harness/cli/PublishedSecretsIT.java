@@ -321,7 +321,8 @@ class PublishedSecretsIT {
           shell(
               0,
               """
-              cat events.txt hunt-regressions.txt out/*.json out/series-state/*
+              cat events.txt hunt-regressions.txt out/*.json
+              find out/series-state -maxdepth 1 -type f -exec cat {} +
               cd out/latest; cat checksums.txt host.json results.json
               """);
       checksums.add(
