@@ -65,7 +65,11 @@ class CiRecipesIT {
 
     Path artifact = action(merger, "hunt merge shards/*", true, 1);
 
-    assertThat(names(artifact)).contains("hunt.json", "12%3A30%3F", "report.html");
+    assertThat(names(artifact))
+        .contains("hunt.json", "12%3A30%3F")
+        .filteredOn("report.html"::equals)
+        .as("the run, the replay that named its finding, and the copy in the state")
+        .hasSize(3);
     assertThat(merger.directory().resolve("summary")).content().contains("INVALID");
     assertThat(merger.directory().resolve("hunt-regressions.txt")).content().contains("# build ");
     shell(merger, 1, "rm -r shards/*/2*; ./faultline hunt merge shards/* --out without-runs");

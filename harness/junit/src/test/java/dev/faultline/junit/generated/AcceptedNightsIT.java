@@ -116,7 +116,7 @@ class AcceptedNightsIT {
     return build;
   }
 
-  /** Makes the run that follows the planned ones and the {@code replays} outlast the night. */
+  /** Makes the last of the planned runs and the {@code replays} outlast the night. */
   private Build outlastingTheLimit(Build build, int replays) {
     AtomicInteger runs = new AtomicInteger();
     for (Build each : builds) {
